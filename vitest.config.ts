@@ -30,6 +30,41 @@ const PROPERTIES = [
   'test/web/report.test.ts',
 ];
 
+const ON_NODE = {
+  alias: [
+    {
+      find: /^cloudflare:(workers|test)$|^.*\/engine\/workers\.ts$/,
+      replacement: join(import.meta.dirname, 'test/workers/on-node/bindings.js'),
+    },
+  ],
+};
+const API_TESTS = {
+  ...patience,
+  include: ['test/workers/**/*.test.ts'],
+  setupFiles: ['test/workers/setup.ts'],
+  globalSetup: ['test/workers/event-receiver.ts'],
+  isolate: false,
+};
+const ONLY_CLOUDFLARE = ['test/workers/{highs,identity}.test.ts', 'test/workers/cloudflare/**'];
+
+/** `npm run suite -- postgres` starts a database, and sets this variable. */
+const POSTGRES = process.env['RESTOW_TEST_POSTGRES']
+  ? [
+      { test: { ...patience, name: 'replicas', include: ['test/postgres/*.test.ts'], isolate: false } },
+      {
+        resolve: ON_NODE,
+        test: {
+          ...API_TESTS,
+          name: 'postgres',
+          exclude: [
+            ...ONLY_CLOUDFLARE,
+            ...(process.env['RESTOW_LONG'] ? [] : ['test/workers/faults.test.ts']),
+          ],
+        },
+      },
+    ]
+  : [];
+
 export default defineConfig({
   test: {
     globalSetup: ['scripts/assets.ts'],
@@ -45,6 +80,7 @@ export default defineConfig({
           // test:brute runs a larger sample of the brute-force comparison.
           exclude: [
             'test/workers/**',
+            'test/postgres/**',
             ...MOCKING,
             ...PROPERTIES,
             ...(process.env['RESTOW_LONG'] ? [] : ['test/solver/brute-force.test.ts']),
@@ -58,29 +94,18 @@ export default defineConfig({
       { test: { ...patience, name: 'mocking', include: MOCKING } },
       {
         // The same API tests, on the platform of `restow serve`. They run with `test:properties`.
-        resolve: {
-          alias: [
-            {
-              find: /^cloudflare:(workers|test)$|^.*\/engine\/workers\.ts$/,
-              replacement: join(import.meta.dirname, 'test/workers/on-node/bindings.js'),
-            },
-          ],
-        },
+        resolve: ON_NODE,
         test: {
-          ...patience,
+          ...API_TESTS,
           name: 'serve',
-          include: ['test/workers/**/*.test.ts'],
           exclude: [
-            'test/workers/{highs,identity}.test.ts',
-            'test/workers/cloudflare/**',
+            ...ONLY_CLOUDFLARE,
             // The two slow fault-injection files run on one platform each, and on both in a long run.
             ...(process.env['RESTOW_LONG'] ? [] : ['test/workers/job-steps.test.ts']),
           ],
-          setupFiles: ['test/workers/setup.ts'],
-          globalSetup: ['test/workers/event-receiver.ts'],
-          isolate: false,
         },
       },
+      ...POSTGRES,
       {
         plugins: [
           cloudflareTest(async () => ({

@@ -11,6 +11,7 @@ const ALONE = [
   'check',
   'test',
   'test:properties',
+  'suite postgres',
   'suite manual',
   'test:rules',
   'test:web',

@@ -18,6 +18,11 @@ function connect(folder: string, name: string): DatabaseSync {
   return new (process.getBuiltinModule('node:sqlite').DatabaseSync)(file);
 }
 
+function connectExisting(folder: string): DatabaseSync {
+  if (!existsSync(join(folder, 'restow.sqlite'))) throw new Error('it has no restow.sqlite');
+  return connect(folder, 'restow.sqlite');
+}
+
 /** Opens or creates the database of a data folder, and applies pending migrations. */
 export function openDatabase(folder: string): DatabaseSync {
   const sqlite = connect(folder, 'restow.sqlite');
@@ -34,8 +39,7 @@ export function openDatabase(folder: string): DatabaseSync {
 
 /** Writes a consistent copy to a new file. Copying the database file would miss what is still in its write-ahead log. */
 export function backUp(folder: string, file: string): void {
-  if (!existsSync(join(folder, 'restow.sqlite'))) throw new Error('it has no restow.sqlite');
-  const sqlite = connect(folder, 'restow.sqlite');
+  const sqlite = connectExisting(folder);
   try {
     // Created first, so that no file is overwritten and only the owner can read the secrets.
     writeFileSync(file, '', { flag: 'wx', mode: 0o600 });
@@ -51,31 +55,51 @@ export function backUp(folder: string, file: string): void {
   }
 }
 
-export function migrationNames(): string[] {
-  return readdirSync(resourcePath('migrations'))
+export function migrationNames(subfolder = ''): string[] {
+  return readdirSync(join(resourcePath('migrations'), subfolder))
     .filter((name) => name.endsWith('.sql'))
     .sort();
 }
 
+export function pendingMigrations(known: readonly string[], applied: readonly string[]): string[] {
+  const unknown = applied.find((name) => !known.includes(name));
+  if (unknown) throw new Error(`a newer version of Restow wrote this database (migration ${unknown})`);
+  return known.filter((name) => !applied.includes(name));
+}
+
 /** Records migrations in the same table as Wrangler, so that a D1 export opens here. */
 export function migrate(sqlite: DatabaseSync, known: string[] = migrationNames()): void {
-  const folder = resourcePath('migrations');
+  transaction(sqlite, () => applyMigrations(sqlite, known));
+}
 
-  transaction(sqlite, () => {
-    sqlite.exec(`CREATE TABLE IF NOT EXISTS d1_migrations (
+function applyMigrations(sqlite: DatabaseSync, known: readonly string[]): void {
+  const folder = resourcePath('migrations');
+  sqlite.exec(`CREATE TABLE IF NOT EXISTS d1_migrations (
       id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT UNIQUE, applied_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP NOT NULL)`);
-    const applied = sqlite
-      .prepare('SELECT name FROM d1_migrations')
-      .all()
-      .map(({ name }) => String(name));
-    const unknown = applied.find((name) => !known.includes(name));
-    if (unknown) throw new Error(`a newer version of Restow wrote this database (migration ${unknown})`);
-    if (applied.length === 0) sqlite.exec(`PRAGMA application_id = ${APPLICATION_ID}`);
-    for (const name of known.filter((each) => !applied.includes(each))) {
-      sqlite.exec(readFileSync(join(folder, name), 'utf8'));
-      sqlite.prepare('INSERT INTO d1_migrations (name) VALUES (?)').run(name);
-    }
-  });
+  const applied = sqlite
+    .prepare('SELECT name FROM d1_migrations')
+    .all()
+    .map(({ name }) => String(name));
+  if (applied.length === 0) sqlite.exec(`PRAGMA application_id = ${APPLICATION_ID}`);
+  for (const name of pendingMigrations(known, applied)) {
+    sqlite.exec(readFileSync(join(folder, name), 'utf8'));
+    sqlite.prepare('INSERT INTO d1_migrations (name) VALUES (?)').run(name);
+  }
+}
+
+/** Reads the folder of a stopped server in today's schema. Migrations are rolled back, so that its own release can still open it. */
+export async function readFolder<T>(folder: string, read: (sqlite: DatabaseSync) => Promise<T>): Promise<T> {
+  const sqlite = connectExisting(folder);
+  let lock: { close(): void } | undefined;
+  try {
+    lock = lockFolder(folder);
+    sqlite.exec('PRAGMA busy_timeout = 5000; BEGIN IMMEDIATE');
+    applyMigrations(sqlite, migrationNames());
+    return await read(sqlite);
+  } finally {
+    sqlite.close();
+    lock?.close();
+  }
 }
 
 /** An imported database keeps its history until the operator chooses otherwise. */

@@ -1,15 +1,14 @@
 import { drawKey } from '../src/api/auth/new-key.ts';
 import { addKey } from '../src/store/keys.ts';
 import { openStore } from '../src/store/tenant-store.ts';
-import { openDatabase } from './database.ts';
-import { asD1 } from './sqlite-d1.ts';
+import { openStorage } from './storage.ts';
 
-/** Creates an admin key in a data folder. A server may be running on it. */
-export async function createAdminKey(data: string, tenant: string): Promise<string> {
+/** Creates an admin key in a data folder, or else in the PostgreSQL database at a URL. A server may be running on it. */
+export async function createAdminKey(data: string, tenant: string, database?: string): Promise<string> {
   const { id, key, hash } = await drawKey();
-  const sqlite = openDatabase(data);
+  const storage = await openStorage({ data, database });
   try {
-    const store = openStore(asD1(sqlite), tenant);
+    const store = openStore(storage.db, tenant);
     await store.db.batch([
       addKey(store, {
         id,
@@ -22,6 +21,6 @@ export async function createAdminKey(data: string, tenant: string): Promise<stri
     ]);
     return key;
   } finally {
-    sqlite.close();
+    await storage.close();
   }
 }

@@ -3,7 +3,7 @@ import { runStep } from '../src/jobs/run-step.ts';
 import type { Runtime } from '../src/platform/platform.ts';
 import { requestBytes, type StepMessage, scheduleStep, takeDue } from '../src/store/due-jobs.ts';
 
-const MAX_SMALL_BYTES = 200_000;
+export const MAX_SMALL_BYTES = 200_000;
 
 /**
  * Runs job steps with the database as the queue. A job goes to the back after each step, so jobs share the threads.

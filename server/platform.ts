@@ -9,10 +9,10 @@ import { type Sender, sendDue } from '../src/events/send-due.ts';
 import { createRuntime, type Platform, type Runtime } from '../src/platform/platform.ts';
 import type { Settings } from '../src/platform/settings.ts';
 import type { Receiver } from '../src/store/due-events.ts';
-import { jobQueue } from './job-queue.ts';
 import { postEvent } from './post-event.ts';
 import { createRequestThreads } from './request-threads.ts';
 import { resourcePath } from './resources.ts';
+import { localScheduler, type Scheduler, type SchedulerParts } from './scheduler.ts';
 import { createSolverPool } from './solver-pool.ts';
 
 export interface NodeOptions extends Pick<Platform, 'db' | 'log'> {
@@ -20,6 +20,12 @@ export interface NodeOptions extends Pick<Platform, 'db' | 'log'> {
   threads: number;
   /** The folder of the database. With it, large requests and jobs leave the main thread. */
   data?: string;
+  /** The PostgreSQL URL of `db`, which those threads then open in place of the folder. */
+  database?: string | undefined;
+  /** The default counts in memory. */
+  limiter?: Platform['limiter'];
+  /** The default polls the database, and suits only one process. */
+  scheduler?: (parts: SchedulerParts) => Scheduler;
   /** Replaces all outgoing requests. */
   fetch?: Platform['fetch'];
 }
@@ -27,21 +33,23 @@ export interface NodeOptions extends Pick<Platform, 'db' | 'log'> {
 export interface NodeRuntime extends Runtime {
   platform: Platform;
   /** Starts the timers for retries and scheduled work. */
-  start(): void;
+  start(): Promise<void>;
   close(): Promise<void>;
 }
 
 const POLL_MS = 1_000;
-const SCHEDULE_MS = 60_000;
 
 /** The service in one Node process. */
 export function createNodeRuntime({
   db,
   data,
+  database,
   log,
   settings,
   threads,
   fetch: outgoing,
+  limiter = memoryLimiter(),
+  scheduler: createScheduler = localScheduler,
 }: NodeOptions): NodeRuntime {
   const timers: ReturnType<typeof setInterval>[] = [];
   let isClosed = false;
@@ -53,8 +61,8 @@ export function createNodeRuntime({
     db,
     log,
     solver,
-    limiter: memoryLimiter(),
-    wakeJobs: async () => wakeJobs(),
+    limiter,
+    wakeJobs: () => scheduler.wake(),
     wakeReceiver: couriers(
       { ...eventSender(db, settings), ...(outgoing && { fetch: outgoing }) },
       report('events'),
@@ -66,26 +74,30 @@ export function createNodeRuntime({
   const others =
     data === undefined
       ? undefined
-      : createRequestThreads(runtime.fetch, platform, solver.relay, { data, settings });
-  // One thread stays free for synchronous requests.
-  const wakeJobs = jobQueue(runtime, Math.max(1, threads - 1), report('jobs'), others?.runStep);
-  const scheduled = () => void runtime.scheduled().catch(report('scheduled'));
+      : createRequestThreads(runtime.fetch, platform, solver.relay, { data, database, settings });
+  const scheduler = createScheduler({
+    runtime,
+    // One thread stays free for synchronous requests.
+    concurrency: Math.max(1, threads - 1),
+    runLarge: others?.runStep,
+    log,
+    onFault: report('jobs'),
+  });
   return {
     ...runtime,
     fetch: others?.fetch ?? runtime.fetch,
     platform,
-    start() {
+    async start() {
+      await scheduler.start();
       timers.push(
-        setInterval(wakeJobs, POLL_MS),
+        setInterval(() => scheduler.wake().catch(report('jobs')), POLL_MS),
         setInterval(runtime.wakeEvents, POLL_MS),
-        setInterval(scheduled, SCHEDULE_MS),
       );
-      scheduled();
     },
     async close() {
       isClosed = true;
       for (const timer of timers) clearInterval(timer);
-      await Promise.all([solver.close(), others?.close()]);
+      await Promise.all([scheduler.close(), solver.close(), others?.close()]);
     },
   };
 }

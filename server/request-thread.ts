@@ -10,7 +10,11 @@ import { solverOver } from './solver-pool.ts';
 import { asD1 } from './sqlite-d1.ts';
 import { connectThreads } from './thread-calls.ts';
 
-const { data, settings }: RequestThreadData = workerData;
+const { data, database, settings }: RequestThreadData = workerData;
+// The main thread has migrated the database. This one must also start while PostgreSQL is down.
+const db = database
+  ? (await import('./postgres/d1.ts')).connectPostgres(database).db
+  : asD1(openDatabase(data));
 
 const call = connectThreads(parentPort as MessagePort, {
   runStep: (message: StepMessage): Promise<unknown> => runStep(runtime.runner, message),
@@ -25,7 +29,7 @@ const call = connectThreads(parentPort as MessagePort, {
 
 const runtime = createRuntime(
   {
-    db: asD1(openDatabase(data)),
+    db,
     solver: solverOver((...args) => call('relay', ...args)),
     limiter: (key) => ({
       take: (limit) => call('take', key, limit),

@@ -10,6 +10,8 @@ import { type Call, connectThreads } from './thread-calls.ts';
 export interface RequestThreadData {
   /** The data folder. */
   data: string;
+  /** A PostgreSQL URL, which replaces the folder. */
+  database?: string | undefined;
   settings: Settings;
 }
 

@@ -1,19 +1,19 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer } from 'node:http';
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
 import { isLoopback } from '../src/events/receiver.ts';
 import { readSettings, type Settings } from '../src/platform/settings.ts';
 import { recoverJobs } from '../src/store/due-jobs.ts';
-import { defaultRetention, lockFolder, openDatabase } from './database.ts';
+import { lockFolder } from './database.ts';
+import { drainer } from './drain.ts';
 import { createNodeRuntime, type NodeOptions } from './platform.ts';
-import { asD1 } from './sqlite-d1.ts';
+import { type Location, openStorage } from './storage.ts';
 
-export interface ServerOptions extends Pick<NodeOptions, 'threads' | 'log' | 'fetch'> {
+export interface ServerOptions extends Pick<NodeOptions, 'threads' | 'log' | 'fetch'>, Location {
   host: string;
   /** 0 picks a free port. */
   port: number;
-  data: string;
   env: Readonly<Record<string, string | undefined>>;
 }
 
@@ -23,7 +23,6 @@ export interface RunningServer {
   close(): Promise<void>;
 }
 
-const SHUTDOWN_GRACE_MS = 5_000;
 /** Longer than the 60 seconds for which load balancers commonly reuse a connection. */
 const KEEP_ALIVE_MS = 75_000;
 /** The longest valid query is 120 kB once it is percent-encoded. Node's default would answer it with a bare 431. */
@@ -34,33 +33,32 @@ export async function startServer({
   host,
   port,
   data,
+  database,
   env,
   ...options
 }: ServerOptions): Promise<RunningServer> {
   const hostname = isIPv6(host) ? `[${host}]` : host;
   const KEYS = keysFor(hostname, env['KEYS']);
-  const opened: { close(): unknown }[] = [lockFolder(data)];
+  const opened: { close(): unknown }[] = database ? [] : [lockFolder(data)];
   const close = async () => {
     while (opened.length > 0) await opened.pop()?.close();
   };
   try {
-    const sqlite = openDatabase(data);
-    opened.push(sqlite);
-    const settings = readSettings({ ...env, KEYS }, defaultRetention(sqlite));
-    const db = asD1(sqlite);
-    await recoverJobs(db, Date.now());
-    const runtime = createNodeRuntime({ ...options, db, data, settings });
+    const storage = await openStorage({ data, database });
+    opened.push(storage);
+    const settings = readSettings({ ...env, KEYS }, storage.retention);
+    if (!database) await recoverJobs(storage.db, Date.now());
+    const runtime = createNodeRuntime({ ...options, ...storage, data, database, settings });
     opened.push(runtime);
+    await runtime.start();
     const listener = getRequestListener((request) => runtime.fetch(withForwardedScheme(request)), {
       overrideGlobalObjects: false,
     });
-    const http = createServer(
-      { keepAliveTimeout: KEEP_ALIVE_MS, maxHeaderSize: MAX_HEADER_BYTES },
-      listener,
-    ).listen(port, host);
+    const http = createServer({ keepAliveTimeout: KEEP_ALIVE_MS, maxHeaderSize: MAX_HEADER_BYTES });
+    const drain = drainer(http, database !== undefined);
+    http.on('request', listener).listen(port, host);
     await once(http, 'listening');
-    opened.push({ close: () => drain(http) });
-    runtime.start();
+    opened.push({ close: drain });
     return { url: `http://${hostname}:${(http.address() as AddressInfo).port}`, settings, close };
   } catch (error) {
     await close();
@@ -87,10 +85,4 @@ function withForwardedScheme(request: Request): Request {
     body,
     duplex: 'half',
   } as RequestInit);
-}
-
-async function drain(http: Server): Promise<void> {
-  const timer = setTimeout(() => http.closeAllConnections(), SHUTDOWN_GRACE_MS);
-  await new Promise((resolve) => http.close(resolve));
-  clearTimeout(timer);
 }

@@ -11,7 +11,7 @@ export const backup: Command = {
   help: `restow backup FILE [--data FOLDER]
 
 Writes a consistent copy of the database. The server may be running.
-To restore it, save it as restow.sqlite in an empty data folder.
+To restore it, save it as restow.sqlite in an empty data folder. For PostgreSQL, use pg_dump.
 
   FILE           The new file. It contains event signing secrets.
   --data FOLDER  The server's data folder (default: restow-data)`,

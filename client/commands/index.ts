@@ -6,6 +6,7 @@ import { backup } from './backup.ts';
 import { check } from './check.ts';
 import type { Command } from './command.ts';
 import { commit } from './commit.ts';
+import { copyData } from './copy-data.ts';
 import { doctor } from './doctor.ts';
 import { explain } from './explain.ts';
 import { firstKey } from './first-key.ts';
@@ -30,7 +31,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Com
   'Plan (changes nothing):': { plan, explain, snapshot, check, prices },
   'Apply a plan:': { doctor, apply, status, watch, pause, resume, commit, rollback, abort, verify },
   'Run in the cluster:': { install, uninstall, agent, sweep },
-  'Serve the API:': { serve, 'first-key': firstKey, backup },
+  'Serve the API:': { serve, 'first-key': firstKey, backup, 'copy-data': copyData },
   'Measure the network and generate input:': { network, delays, 'call-graph': callGraph, workload },
 };
 

@@ -1,17 +1,35 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 
 /** RESTOW_BIN selects an installed package in place of the checkout. */
 const BIN = process.env['RESTOW_BIN'] ?? join(import.meta.dirname, '../../client/kubectl-restow.ts');
 
-/** `restow serve` as a child process that can be killed and restarted on the same data. */
-export async function startServeProcess({ port, state }: { port: number; state: string }) {
+interface ServeOptions {
+  port: number;
+  state: string;
+  flags?: string[];
+  env?: Record<string, string>;
+  onLog?(line: string): void;
+}
+
+/** `restow serve` as a child process that can be killed and restarted on the same data. @param flags replace `--data` */
+export async function startServeProcess({
+  port,
+  state,
+  flags = ['--data', state],
+  env = {},
+  onLog,
+}: ServeOptions) {
   let pid: number | undefined;
   async function launch() {
-    const child = spawn(process.execPath, [BIN, 'serve', '--port', String(port), '--data', state], {
-      stdio: ['ignore', 'ignore', 'pipe'],
+    const child = spawn(process.execPath, [BIN, 'serve', '--port', String(port), ...flags], {
+      env: { ...process.env, ...env },
+      stdio: ['ignore', 'pipe', 'pipe'],
     });
+    for (const output of [child.stdout, child.stderr])
+      createInterface(output).on('line', (line) => onLog?.(line));
     pid = child.pid;
     const kill = () => child.kill('SIGKILL');
     process.once('exit', kill);
@@ -34,8 +52,8 @@ export async function startServeProcess({ port, state }: { port: number; state: 
     url: `http://127.0.0.1:${port}`,
     pid: () => pid,
     stop: () => end('SIGTERM'),
-    async crash() {
-      await end('SIGKILL');
+    async crash(signal: NodeJS.Signals = 'SIGKILL') {
+      await end(signal);
       end = await launch();
     },
   };

@@ -99,7 +99,10 @@ describe('a database fault disables the cache, but never fails the request', () 
     const { post, log } = start();
     const response = await post({ snapshot });
     expect([response.status, response.headers.get('Restow-Cache')]).toEqual([200, 'unavailable']);
-    expect(log[0]).toMatchObject({ level: 'warn', fault: expect.stringContaining('no such table') });
+    expect(log[0]).toMatchObject({
+      level: 'warn',
+      fault: expect.stringMatching(/no such table|does not exist/),
+    });
   });
 });
 

@@ -4,10 +4,12 @@ import { env } from 'cloudflare:workers';
 export type Rows = Record<string, Record<string, unknown>[]>;
 
 export async function readRows(): Promise<Rows> {
-  const tables = await env.DB.prepare(
-    `SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB '_cf_*' AND name NOT GLOB 'sqlite_*' AND name <> 'job_counts'`,
-  ).all<{ name: string }>();
-  const names = tables.results.map(({ name }) => name);
+  const tables = await env.DB.prepare(`SELECT name FROM sqlite_master WHERE type = 'table'`).all<{
+    name: string;
+  }>();
+  const names = tables.results
+    .map(({ name }) => name)
+    .filter((name) => !/^(_cf_|sqlite_|job_counts$)/.test(name));
   const answers = await env.DB.batch<Record<string, unknown>>(
     names.map((name) => env.DB.prepare(`SELECT * FROM ${name}`)),
   );

@@ -6,6 +6,10 @@ import { asD1 } from '../../../server/sqlite-d1.ts';
 import { readSettings } from '../../../src/platform/settings.ts';
 import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
 
+/** Set by `npm run suite -- postgres`. */
+const server = process.env['RESTOW_TEST_POSTGRES'];
+const postgres = server && (await (await import('./postgres.js')).apiTestDatabase(server));
+
 let sqlite;
 let current;
 const db = {
@@ -14,18 +18,23 @@ const db = {
   exec: (sql) => current.exec(sql),
 };
 
-export function reset() {
+export async function reset() {
+  if (postgres) {
+    current = await postgres.reset();
+    return;
+  }
   sqlite = new DatabaseSync(':memory:');
   current = asD1(sqlite);
 }
-reset();
+await reset();
 
-export const applyD1Migrations = (_db, names) => migrate(sqlite, names);
+export const applyD1Migrations = (_db, names) => postgres || migrate(sqlite, names);
 
 const { platform, fetch } = createNodeRuntime({
   db,
   settings: readSettings({ KEYS: 'off' }),
   threads: 1,
+  ...(postgres && { limiter: postgres.limiter }),
   log: (line) => console[line.level](JSON.stringify(line)),
 });
 

@@ -1,0 +1,63 @@
+import pg from 'pg';
+
+/** Serializes all writes, as SQLite and D1 do. The store's conditional batches rely on it. */
+const WRITE_LOCK = 'SELECT pg_advisory_xact_lock(1381192791)';
+
+/** Without the timeout, a replica that freezes in a transaction would stop all others. */
+export const BEGIN = "BEGIN; SET LOCAL idle_in_transaction_session_timeout = '10s'";
+export const BEGIN_WRITE = `${BEGIN}; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; ${WRITE_LOCK}`;
+
+const NUMBERS: readonly number[] = [pg.types.builtins.INT8, pg.types.builtins.NUMERIC];
+
+/**
+ * The host and database of a URL, for messages.
+ * @throws RangeError that does not quote the URL, which may hold a password
+ */
+export function databaseName(url: string): string {
+  const parsed = URL.parse(url);
+  // An unescaped / ? or # in a password would move the rest of it, and the @, behind the host.
+  if (parsed && /^postgres(ql)?:\/\/[^/?#]*[^@]*$/.test(url)) return `${parsed.host}${parsed.pathname}`;
+  throw new RangeError(
+    'the database URL must look like postgres://USER:PASSWORD@HOST:PORT/DATABASE. Percent-encode / ? # and @ in the password.',
+  );
+}
+
+/** Connections open on demand, and a broken one is replaced. */
+export function createPool(url: string, max: number): pg.Pool {
+  const pool = new pg.Pool({
+    connectionString: url,
+    application_name: 'restow',
+    max,
+    keepAlive: true,
+    connectionTimeoutMillis: 10_000,
+    query_timeout: 60_000,
+    types: {
+      getTypeParser: (type: number) => (NUMBERS.includes(type) ? Number : pg.types.getTypeParser(type)),
+    },
+  });
+  // The query in progress reports the error, if there is one.
+  return pool.on('error', () => {}).on('connect', (client) => client.on('error', () => {}));
+}
+
+export async function transaction<T>(
+  pool: pg.Pool,
+  begin: string,
+  work: (client: pg.PoolClient) => Promise<T>,
+): Promise<T> {
+  const client = await pool.connect();
+  let isBroken = false;
+  try {
+    await client.query(begin);
+    const result = await work(client);
+    await client.query('COMMIT');
+    return result;
+  } catch (error) {
+    isBroken = await client.query('ROLLBACK').then(
+      () => false,
+      () => true,
+    );
+    throw error;
+  } finally {
+    client.release(isBroken);
+  }
+}

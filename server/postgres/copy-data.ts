@@ -1,0 +1,55 @@
+import type { DatabaseSync } from 'node:sqlite';
+import { getTableName } from 'drizzle-orm';
+import type pg from 'pg';
+import { TABLES } from '../../src/store/tables.ts';
+import { defaultRetention, readFolder } from '../database.ts';
+import { BEGIN_WRITE, createPool, transaction } from './connection.ts';
+import { toPostgres } from './d1.ts';
+import { migratePostgres } from './migrate.ts';
+
+/** Rows per statement. One may hold 900 kB. */
+const BATCH = 50;
+const NAMES = TABLES.map(({ table }) => getTableName(table));
+
+/** Copies a data folder into an empty database, in one transaction. The folder stays as it is. @returns the number of rows */
+export async function copyData(folder: string, url: string): Promise<number> {
+  const pool = createPool(url, 1);
+  try {
+    return await readFolder(folder, (sqlite) =>
+      transaction(pool, BEGIN_WRITE, async (client) => {
+        await migratePostgres(client);
+        for (const table of NAMES)
+          if ((await client.query(`SELECT 1 FROM ${table} LIMIT 1`)).rowCount)
+            throw new Error(`the database is not empty: it has rows in ${table}`);
+        await client.query('SET CONSTRAINTS ALL DEFERRED');
+        await client.query('UPDATE restow_defaults SET retention = $1', [defaultRetention(sqlite)]);
+        let rows = 0;
+        // Triggers count the jobs again.
+        for (const table of NAMES) if (table !== 'job_counts') rows += await copyTable(sqlite, client, table);
+        return rows;
+      }),
+    );
+  } finally {
+    await pool.end();
+  }
+}
+
+async function copyTable(sqlite: DatabaseSync, client: pg.PoolClient, table: string): Promise<number> {
+  const page = sqlite.prepare(
+    `SELECT rowid AS rowid, * FROM ${table} WHERE rowid > ? ORDER BY rowid LIMIT ${BATCH}`,
+  );
+  const columns = page
+    .columns()
+    .slice(1)
+    .map(({ name }) => name);
+  let count = 0;
+  for (let rows = page.all(0); rows.length > 0; rows = page.all(rows[rows.length - 1]['rowid'])) {
+    const marks = rows.map((_, row) => `(${columns.map((_, i) => `$${row * columns.length + i + 1}`)})`);
+    await client.query(
+      `INSERT INTO ${table} (${columns.map((name) => `"${name}"`)}) VALUES ${marks}`,
+      rows.flatMap((row) => columns.map((name) => toPostgres(row[name]))),
+    );
+    count += rows.length;
+  }
+  return count;
+}

@@ -1,0 +1,108 @@
+/**
+ * Job steps and cleanup on pg-boss. A job has at most one message, queued or active, and the replica that runs it
+ * sends heartbeats. So a step of any length runs once. The store still knows what is due, and messages are hints.
+ */
+import { type Job, PgBoss } from 'pg-boss';
+import { delaySeconds } from '../../src/jobs/backoff.ts';
+import { runStep } from '../../src/jobs/run-step.ts';
+import { nextDue, recoverJob, requestBytes, type StepMessage, takeDue } from '../../src/store/due-jobs.ts';
+import { jobById } from '../../src/store/jobs.ts';
+import { openStore } from '../../src/store/tenant-store.ts';
+import { MAX_SMALL_BYTES } from '../job-queue.ts';
+import type { Scheduler, SchedulerParts } from '../scheduler.ts';
+import { createPool } from './connection.ts';
+import { clearIdleLimits } from './limiter.ts';
+
+interface Message extends StepMessage {
+  /** Since when only replicas with another solver version have received it. */
+  declinedAt?: number;
+  /** How often another solver version has restarted the job. */
+  takeovers?: number;
+}
+
+const MAX_DISPATCHED = 100;
+/** Small jobs have their own queue, so that they never wait for the long step of a large one. */
+const [SMALL, LARGE, CLEANUP] = ['small-steps', 'large-steps', 'cleanup'];
+
+/** @param takeoverMs how long a job waits for a replica of its own solver version. It doubles with each takeover. */
+export function postgresScheduler(url: string, parts: SchedulerParts, takeoverMs = 30_000): Scheduler {
+  const { runtime, concurrency, onFault, runLarge, log } = parts;
+  const { runner } = runtime;
+  const pool = createPool(url, 3);
+  const boss = new PgBoss({
+    db: { executeSql: (text, values) => pool.query(text, values) },
+    schema: 'restow_queue',
+    superviseIntervalSeconds: 5,
+    monitorIntervalSeconds: 5,
+    maintenanceIntervalSeconds: 600,
+  }).on('error', onFault);
+  const workers = new Map<string, string[]>();
+
+  async function send(queue: string, message: Message, startAfter = 0): Promise<void> {
+    await boss.send(queue, message, { singletonKey: `${message.tenant}/${message.job}`, startAfter });
+    if (startAfter === 0) for (const id of workers.get(queue) ?? []) boss.notifyWorker(id);
+  }
+
+  /** @returns the job's next message, with its delay in seconds */
+  async function advance(queue: string, message: Message): Promise<[Message, number] | undefined> {
+    const job = await jobById(openStore(runner.db, message.tenant), message.job);
+    if (!job || job.wakeAt === null) return undefined;
+    const { declinedAt = runner.now(), takeovers = 0, ...rest } = message;
+    const restarts = job.step > 0 && job.solverVersion !== runner.solverVersion;
+    // The random delay keeps one replica from always polling first.
+    if (restarts && runner.now() - declinedAt < takeoverMs * 2 ** takeovers)
+      return [{ ...message, declinedAt }, 0.5 + Math.random()];
+    // Nobody else holds the message, so whoever holds the lease is dead.
+    if (job.leaseUntil > 0) await recoverJob(runner.db, message);
+    const step = { ...rest, step: job.step };
+    log({ level: 'info', request: `${job.id}/${job.step}` });
+    const next = await (queue === LARGE && runLarge ? runLarge(step) : runStep(runner, step));
+    await runtime.wakeEvents();
+    return next && [{ ...next, takeovers: takeovers + Number(restarts) }, delaySeconds(next)];
+  }
+
+  async function handle([held]: Job<Message>[]): Promise<void> {
+    const next = await advance(held.name, held.data).catch((error) => {
+      onFault(error);
+      throw error;
+    });
+    // The next message would be a duplicate while this one is active.
+    await boss.complete(held.name, held);
+    if (next) await send(held.name, ...next);
+  }
+
+  return {
+    async wake() {
+      const due = await nextDue(runner.db);
+      if (due === null || due > runner.now()) return;
+      for (const message of await takeDue(runner.db, runner.now(), MAX_DISPATCHED))
+        await send((await requestBytes(runner.db, message)) > MAX_SMALL_BYTES ? LARGE : SMALL, message);
+    },
+    async start() {
+      await boss.start();
+      const common = { policy: 'exclusive', heartbeatSeconds: 10, deleteAfterSeconds: 60 };
+      for (const queue of [SMALL, LARGE]) {
+        await boss.createQueue(queue, {
+          ...common,
+          expireInSeconds: 12 * 3600,
+          retryLimit: 100,
+          retryDelay: 1,
+        });
+        const ids = Array.from({ length: concurrency }, () =>
+          boss.work(queue, { pollingIntervalSeconds: 1 }, handle),
+        );
+        workers.set(queue, await Promise.all(ids));
+      }
+      await boss.createQueue(CLEANUP, { ...common, retryLimit: 0 });
+      await boss.schedule(CLEANUP, '* * * * *');
+      await boss.work(CLEANUP, { pollingIntervalSeconds: 10 }, async () => {
+        await Promise.all([runtime.scheduled(), clearIdleLimits(pool)]).catch(onFault);
+      });
+    },
+    async close() {
+      // Running steps go back to the queue at once.
+      await boss.stop({ graceful: false }).catch(onFault);
+      await pool.end();
+    },
+  };
+}

@@ -1,0 +1,37 @@
+import { defaultRetention, openDatabase } from './database.ts';
+import type { NodeOptions } from './platform.ts';
+import { asD1 } from './sqlite-d1.ts';
+
+/** Where a server keeps its state. */
+export interface Location {
+  /** The folder of an SQLite database. */
+  data: string;
+  /** A PostgreSQL URL, which replaces the folder. */
+  database?: string | undefined;
+}
+
+export interface Storage extends Pick<NodeOptions, 'db' | 'limiter' | 'scheduler'> {
+  /** The default of the setting RETENTION. */
+  retention: string;
+  close(): unknown;
+}
+
+/** Opens a database, and applies pending migrations. */
+export async function openStorage({ data, database }: Location): Promise<Storage> {
+  if (database === undefined) {
+    const sqlite = openDatabase(data);
+    return { db: asD1(sqlite), retention: defaultRetention(sqlite), close: () => sqlite.close() };
+  }
+  // Loaded on demand, so that a server on SQLite needs no memory for them.
+  const [{ openPostgres }, { sharedLimiter }, { postgresScheduler }] = await Promise.all([
+    import('./postgres/migrate.ts'),
+    import('./postgres/limiter.ts'),
+    import('./postgres/queue.ts'),
+  ]);
+  const { pool, ...postgres } = await openPostgres(database);
+  return {
+    ...postgres,
+    limiter: sharedLimiter(pool),
+    scheduler: (parts) => postgresScheduler(database, parts),
+  };
+}

@@ -1,0 +1,66 @@
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { expect, test } from 'vitest';
+import { freePort } from '../../scripts/dev-server.ts';
+import { lockFolder } from '../../server/database.ts';
+import { openStorage } from '../../server/storage.ts';
+import { harness } from '../client/cli/harness.ts';
+import { DATA_FOLDERS, expectReleasedAnswers, unpack } from '../released/data-folders.ts';
+import { createDatabase, PASSWORD } from './instance.ts';
+
+const { restow } = harness();
+
+test.each(DATA_FOLDERS)('the data folder of %s, once copied, gives the same responses', async (_, folder) => {
+  const [data, database] = [unpack(folder), await createDatabase()];
+  const copied = await restow('copy-data', '--data', data, '--database', database);
+  expect(copied).toMatchObject({ code: 0, err: expect.stringMatching(/^Copied \d+ rows/) });
+  const sqlite = new DatabaseSync(join(data, 'restow.sqlite'));
+  expect(sqlite.prepare("SELECT name FROM d1_migrations WHERE name >= '0008'").all()).toEqual([]);
+  sqlite.close();
+  await expectReleasedAnswers(folder, { data: '', database });
+});
+
+test('a copy keeps the default retention, and needs a stopped server and an empty database', async () => {
+  const [data, database] = [unpack('serve-data'), await createDatabase()];
+  const copy = async () => (await restow('copy-data', '--data', data, '--database', database)).err;
+  const sqlite = new DatabaseSync(join(data, 'restow.sqlite'));
+  // As in a database that was exported from D1.
+  sqlite.exec('PRAGMA application_id = 0');
+  sqlite.close();
+  const lock = lockFolder(data);
+  expect(await copy()).toContain('another server is using this data folder');
+  lock.close();
+  expect(await copy()).toContain('Copied');
+  expect(await copy()).toContain('the database is not empty');
+  const { retention, close } = await openStorage({ data: '', database });
+  await close();
+  expect(retention).toBe('full');
+});
+
+test('no error shows the password', async () => {
+  const good = await createDatabase();
+  const [other, missing] = [new URL(good), new URL('missing', good).href];
+  other.port = String(await freePort());
+  const cases: [string[], string][] = [
+    [['--database', other.href], 'ECONNREFUSED'],
+    [['--database', missing], 'database "missing" does not exist'],
+    [['--database', good.replace(PASSWORD, `${PASSWORD}-2`)], 'password authentication failed'],
+    [['--database', `${missing}?password=${PASSWORD}`], 'does not exist'],
+    ...['12/', 'a/', '#', '12?', '12/a=b'].map((start): [string[], string] => [
+      ['--database', good.replace(PASSWORD, start + PASSWORD)],
+      'Percent-encode',
+    ]),
+    [['--database', `password=${PASSWORD}`], 'must look like'],
+    [[`--databse=${good}`], 'Unknown option'],
+    [['--data', good], 'takes a folder'],
+    [[good], 'expected'],
+  ];
+  const data = unpack('serve-data');
+  for (const command of ['serve', 'first-key', 'copy-data'])
+    for (const [flags, cause] of cases) {
+      const source = command === 'copy-data' && flags[0] === '--database' ? ['--data', data] : [];
+      const { code, out, err } = await restow(command, ...source, ...flags);
+      expect([code > 0, err], command).toEqual([true, expect.stringContaining(cause)]);
+      expect(out + err).not.toContain(PASSWORD);
+    }
+});

@@ -1,0 +1,52 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect, onTestFinished, vi } from 'vitest';
+import { startServer } from '../../server/server.ts';
+import type { Location } from '../../server/storage.ts';
+
+/** The folders that `restow serve` left when it was killed, and its last responses. Never regenerate them. */
+export const DATA_FOLDERS = [
+  ['cbf18b4', 'serve-data'],
+  ['8dbd2fcd', 'serve-data-3'],
+  ['cc1f0621', 'serve-data-4'],
+];
+
+const read = (folder: string, file: string) => readFileSync(join(import.meta.dirname, folder, file));
+
+/** @returns a data folder that lasts as long as the test */
+export function unpack(folder: string): string {
+  const data = mkdtempSync(join(tmpdir(), 'restow-released-'));
+  onTestFinished(() => rmSync(data, { recursive: true }));
+  for (const file of ['restow.sqlite', 'restow.sqlite-wal'])
+    writeFileSync(join(data, file), gunzipSync(read(folder, `${file}.gz`)));
+  return data;
+}
+
+/** Expects a server to give the release's responses, and to approve its open plan. */
+export async function expectReleasedAnswers(folder: string, location: Location): Promise<void> {
+  const released: { at: string; key: string; responses: Record<string, object> } = JSON.parse(
+    read(folder, 'responses.json').toString(),
+  );
+  // Retention and the age of plans depend on the date.
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date(released.at) });
+  const server = await startServer({
+    host: '127.0.0.1',
+    port: 0,
+    ...location,
+    threads: 1,
+    env: { KEYS: 'on' },
+    log: () => {},
+  });
+  onTestFinished(async () => {
+    vi.useRealTimers();
+    await server.close();
+  });
+  const headers = { Authorization: `Bearer ${released.key}`, 'Content-Type': 'application/json' };
+  for (const [path, body] of Object.entries(released.responses))
+    expect(await (await fetch(server.url + path, { headers })).json(), path).toMatchObject(body);
+  const open = Object.keys(released.responses).find((path) => path.includes('/boutique/plans/'));
+  const approved = await fetch(`${server.url}${open}/approve`, { method: 'POST', headers, body: '{}' });
+  expect(await approved.json()).toMatchObject({ state: 'approved' });
+}
