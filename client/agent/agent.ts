@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { snapshotDigest } from '../../src/model/canonical.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { billOf } from '../../src/planning/realized-saving.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { SNAPSHOT_SENT } from '../metrics/counters.ts';
@@ -42,6 +43,7 @@ export class Agent {
   readonly #say: (line: string) => void;
   readonly #network: NetworkMonitor | undefined;
   #sent: { digest: string; at: number } | undefined;
+  #reported: { saving: string; at: number } | undefined;
   #requested: string | undefined;
   #deferrals = 0;
 
@@ -57,7 +59,9 @@ export class Agent {
     this.#config = config;
     this.#say = terminal.say;
     this.#network = config.network && new NetworkMonitor(kube, config.network, terminal);
-    this.#service = config.service && new Service(config.service, terminal.env['RESTOW_API_KEY']);
+    this.#service =
+      config.service &&
+      new Service(config.service, terminal.env['RESTOW_API_KEY'], terminal.env['RESTOW_API_KEY_FILE']);
     this.#orders = new Orders(kube, connection, config, this.#service, terminal);
   }
 
@@ -109,6 +113,7 @@ export class Agent {
       };
       const view = await this.#view().catch(blind);
       const due = await cycle.run(view, at, signal).catch(blind);
+      if (isAutomatic || this.#config.mode === 'report') await this.#report(view.snapshot, cycle.saving);
       if (due === undefined) this.#deferrals = 0;
       else if (isAutomatic) return this.#start(due, view, cycle, planning);
       else await this.#request(due);
@@ -150,12 +155,25 @@ export class Agent {
     this.#requested = key;
   }
 
+  /** Tells the service what the report found, if that has changed or an hour has passed. */
+  async #report(snapshot: Snapshot, saving: string | undefined): Promise<void> {
+    const { saving: last, at = 0 } = this.#reported ?? {};
+    if (!this.#service || saving === undefined || (saving === last && Date.now() - at < CONFIRM_MS)) return;
+    try {
+      await this.#service.reportSaving(billOf(snapshot).currency, saving);
+      this.#reported = { saving, at: Date.now() };
+    } catch (error) {
+      // A service of an earlier release refuses the figure, which must not stop the cycle.
+      this.#say(`Warning: the saving was not reported: ${(error as Error).message}`);
+    }
+  }
+
   /** Uploads a snapshot. @param isForced even if it has not changed */
   async #send(snapshot: Snapshot, isForced = false): Promise<void> {
     const digest = await snapshotDigest(snapshot);
     const { digest: last, at = 0 } = this.#sent ?? {};
     if (!isForced && last === digest && Date.now() - at < CONFIRM_MS) return;
-    await this.#service?.send(snapshot);
+    await this.#service?.send(snapshot, (text) => this.#say(`Warning: ${text}`));
     this.#sent = { digest, at: Date.now() };
     SNAPSHOT_SENT.value = Math.floor(Date.now() / 1000);
   }

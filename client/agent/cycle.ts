@@ -75,6 +75,11 @@ export class PlanningCycle {
     this.status = new StatusWriter(kube, config, say);
   }
 
+  /** The monthly saving in the latest report. */
+  get saving(): string | undefined {
+    return this.#report?.figures.monthlySaving;
+  }
+
   /** @param at when the cluster was read */
   async run(view: ClusterView, at: number, signal: AbortSignal): Promise<DuePlan | undefined> {
     const { mode = 'approve', policy } = this.#config;

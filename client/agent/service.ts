@@ -1,3 +1,6 @@
+import { readFile } from 'node:fs/promises';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
 import type { Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { Failure, unreachable } from '../terminal/failure.ts';
@@ -17,6 +20,9 @@ const TIMEOUT_MS = 30_000;
 /** The longest reason that the service accepts. */
 const REASON_LENGTH = 1_000;
 
+/** A longer body is compressed. */
+const PLAIN_LENGTH = 64 * 1024;
+
 /** The plan's claim belongs to another agent, or was revoked. */
 export class ClaimLost extends Error {
   override name = 'ClaimLost';
@@ -26,14 +32,30 @@ export class ClaimLost extends Error {
 export class Service {
   readonly #root: string;
   readonly #key: string | undefined;
+  readonly #keyFile: string | undefined;
 
-  constructor({ url, deployment }: { url: string; deployment: string }, key: string | undefined) {
+  /** @param keyFile holds a key or token in place of `key`. It is read for each request, because Kubernetes rotates tokens. */
+  constructor(
+    { url, deployment }: { url: string; deployment: string },
+    key: string | undefined,
+    keyFile?: string,
+  ) {
     this.#root = `${url.replace(/\/$/, '')}/v1/deployments/${deployment}`;
     this.#key = key;
+    this.#keyFile = keyFile;
   }
 
-  async send(snapshot: Snapshot): Promise<void> {
-    await this.#ask('PUT', '/snapshot', { body: snapshot });
+  async send(snapshot: Snapshot, warn?: (text: string) => void): Promise<void> {
+    const { warnings = [] } = (await this.#ask('PUT', '/snapshot', { body: snapshot })) as {
+      warnings?: string[];
+    };
+    for (const text of warnings) warn?.(text);
+  }
+
+  /** Sends the figure of the agent's own report, for the service's totals. */
+  async reportSaving(currency: string, monthlySaving: string): Promise<void> {
+    const body = { currency, monthlySaving: monthlySaving.startsWith('-') ? '0' : monthlySaving };
+    await this.#ask('PUT', '/reported-saving', { body });
   }
 
   /** Starts a plan for the latest snapshot. The deployment's own options take precedence, but cannot undo the damping. @returns its id */
@@ -96,15 +118,19 @@ export class Service {
     path: string,
     { body, wait, signal }: { body?: object; wait?: number; signal?: AbortSignal } = {},
   ): Promise<unknown> {
+    const key = this.#keyFile ? (await readFile(this.#keyFile, 'utf8')).trim() : this.#key;
+    const json = body && JSON.stringify(body);
+    const packed = json && json.length > PLAIN_LENGTH ? await promisify(gzip)(json) : undefined;
     const limit = AbortSignal.timeout(TIMEOUT_MS + (wait ?? 0) * 1000);
     const response = await fetch(`${this.#root}${path}`, {
       method,
       headers: {
-        ...(this.#key !== undefined && { Authorization: `Bearer ${this.#key}` }),
+        ...(key !== undefined && { Authorization: `Bearer ${key}` }),
+        ...(packed && { 'Content-Encoding': 'gzip' }),
         ...(body && { 'Content-Type': 'application/json' }),
         ...(wait !== undefined && { Prefer: `wait=${wait}` }),
       },
-      ...(body && { body: JSON.stringify(body) }),
+      ...(json && { body: packed ?? json }),
       signal: signal ? AbortSignal.any([signal, limit]) : limit,
     }).catch((error: Error) => {
       throw unreachable(new URL(this.#root).host, error);

@@ -25,7 +25,7 @@ export const agent: Command = {
 
 Serves /status, /report, /metrics, /healthz, /readyz and the scheduler extender at /extender/$RESTOW_EXTENDER_TOKEN.
 
-  --config FILE        mode and policy; a service's key is in RESTOW_API_KEY. Without a file, only the sweeper runs
+  --config FILE        mode and policy; a service's key is in RESTOW_API_KEY or RESTOW_API_KEY_FILE. Without a file, only the sweeper runs
   --port N             the port to listen on (${PORT})
 ${SWEEPER_HELP}`,
   flags: FLAGS,

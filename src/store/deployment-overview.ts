@@ -21,6 +21,7 @@ export function listOverviews(store: TenantStore) {
   return db
     .select({
       id: deployments.id,
+      reportedSaving: deployments.reportedSaving,
       bills: deployments.bills,
       snapshot: deployments.snapshot,
       digest: deploymentSnapshots.digest,

@@ -150,6 +150,17 @@ export function setBills({ db, tenant }: TenantStore, deployment: string, json: 
     .where(and(eq(deployments.tenant, tenant), eq(deployments.id, deployment)));
 }
 
+export function changeDeployment(
+  { db, tenant }: TenantStore,
+  id: string,
+  changes: Pick<StoredDeployment, 'clusterId' | 'reportedSaving'>,
+): Statement {
+  return db
+    .update(deployments)
+    .set(changes)
+    .where(and(eq(deployments.tenant, tenant), eq(deployments.id, id)));
+}
+
 /** The same snapshot was sent again. */
 export async function confirmSnapshot(
   { db, tenant }: TenantStore,
@@ -167,7 +178,7 @@ export async function confirmSnapshot(
 /** Whether a deployment's latest snapshot, options and claim are unchanged. */
 export function isUnchanged(
   { db, tenant }: TenantStore,
-  { id, snapshot, options, claims }: StoredDeployment,
+  { id, snapshot, options, claims, clusterId }: StoredDeployment,
 ): SQL {
   return exists(
     db
@@ -180,6 +191,7 @@ export function isUnchanged(
           eq(deployments.snapshot, snapshot),
           options === null ? isNull(deployments.options) : eq(deployments.options, options),
           eq(deployments.claims, claims),
+          clusterId ? eq(deployments.clusterId, clusterId) : isNull(deployments.clusterId),
         ),
       ),
   );

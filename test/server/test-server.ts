@@ -5,7 +5,7 @@ import { createAdminKey } from '../../server/first-key.ts';
 import { startServer } from '../../server/server.ts';
 
 /** The Node server with keys on and an empty database. Outgoing requests are recorded in `sent` and never leave. */
-export async function startTestServer() {
+export async function startTestServer(env: Record<string, string> = {}) {
   const data = mkdtempSync(join(tmpdir(), 'restow-test-'));
   const sent: RequestInit[] = [];
   const server = await startServer({
@@ -13,7 +13,7 @@ export async function startTestServer() {
     port: 0,
     data,
     threads: 2,
-    env: { KEYS: 'on', REQUESTS_PER_MINUTE: '1e9' },
+    env: { KEYS: 'on', REQUESTS_PER_MINUTE: '1e9', ...env },
     log: (line) => {
       if (line.level === 'error') console.error(line);
     },

@@ -16,6 +16,7 @@ export const DeploymentSnapshot = z
     createdAt: Moment,
     confirmedAt: Moment.describe('When this snapshot was last uploaded.'),
     digest: z.string().describe('Digest of the canonical snapshot. In quotes, it is the ETag.'),
+    clusterId: z.string().optional(),
     nodes: z.int(),
     workloads: z.int(),
     replicas: z.int(),
@@ -31,6 +32,7 @@ export const Deployment = z
     name: PlainName,
     createdAt: Moment,
     snapshot: DeploymentSnapshot,
+    boundClusterId: z.string().optional().describe('The only cluster whose snapshots are accepted.'),
     overview: DeploymentOverview.optional(),
   })
   .meta({ id: 'Deployment', description: 'A deployment with its latest snapshot.' });
@@ -57,12 +59,13 @@ export const deploymentParams = z.object({
 export function snapshotShown(
   snapshot: Omit<StoredSnapshot, 'tenant' | 'deployment' | 'staleAt'>,
 ): z.infer<typeof DeploymentSnapshot> {
-  const { id, createdAt, confirmedAt, digest, nodes, workloads, replicas } = snapshot;
+  const { id, createdAt, confirmedAt, digest, clusterId, nodes, workloads, replicas } = snapshot;
   return {
     id,
     createdAt: moment(createdAt),
     confirmedAt: moment(confirmedAt),
     digest,
+    ...(clusterId && { clusterId }),
     nodes,
     workloads,
     replicas,
@@ -70,8 +73,13 @@ export function snapshotShown(
 }
 
 export function deploymentShown({ deployment, snapshot }: KnownDeployment): z.infer<typeof Deployment> {
-  const { name, createdAt } = deployment;
-  return { name, createdAt: moment(createdAt), snapshot: snapshotShown(snapshot) };
+  const { name, createdAt, clusterId } = deployment;
+  return {
+    name,
+    createdAt: moment(createdAt),
+    snapshot: snapshotShown(snapshot),
+    ...(clusterId && { boundClusterId: clusterId }),
+  };
 }
 
 export function nameOf(context: Context<AppEnv>): string {

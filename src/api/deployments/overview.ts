@@ -44,9 +44,20 @@ export async function overviews(store: TenantStore, now: number): Promise<Map<st
   const found = new Map<string, Overview>();
   for (const row of await listOverviews(store)) {
     const bill = row.bill ?? (await addBill(store, row));
-    if (bill) found.set(row.id, overviewOf(row, JSON.parse(bill), now));
+    if (bill) found.set(row.id, withReported(overviewOf(row, JSON.parse(bill), now), row, now));
   }
   return found;
+}
+
+/** An agent repeats its figure every hour, so an older one has lost its source. */
+const REPORTED_FOR_MS = 86_400_000;
+
+/** Where no plan gives a saving, the figure of an agent that plans by itself stands in. */
+function withReported(overview: Overview, { reportedSaving }: OverviewRow, now: number): Overview {
+  const { currency, monthlySaving, at } = JSON.parse(reportedSaving ?? '{}');
+  if (overview.possibleMonthlySaving || currency !== overview.currency || at + REPORTED_FOR_MS < now)
+    return overview;
+  return { ...overview, possibleMonthlySaving: monthlySaving };
 }
 
 /** An earlier release stored no bill with a snapshot. @returns undefined if the deployment was deleted meanwhile */

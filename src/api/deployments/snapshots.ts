@@ -9,6 +9,7 @@ import { billOf } from '../../planning/realized-saving.ts';
 import { batchIf } from '../../store/batch-if.ts';
 import { extendApprovals, lapseApprovals } from '../../store/deployment-plans.ts';
 import {
+  changeDeployment,
   confirmSnapshot,
   createDeployment,
   deploymentByName,
@@ -22,6 +23,7 @@ import {
   snapshotById,
 } from '../../store/deployments.ts';
 import { drawId } from '../../store/draw-id.ts';
+import { emit } from '../../store/events.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { matches } from '../http/etags.ts';
@@ -40,6 +42,7 @@ import { requireCapacity } from '../plans/solving.ts';
 import { requestBody } from '../requests/format.ts';
 import { requestReader } from '../requests/reader.ts';
 import type { Service } from '../service.ts';
+import { checkCluster } from './cluster.ts';
 import {
   DeploymentSnapshot,
   deploymentParams,
@@ -97,7 +100,7 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
           content: jsonContent(DeploymentSnapshot, EXAMPLE_SNAPSHOT),
         },
       },
-      problems: [...BODY_PROBLEMS, 'invalid-parameter', 'precondition-failed'],
+      problems: [...BODY_PROBLEMS, 'invalid-parameter', 'precondition-failed', 'conflict'],
     },
     (context) => putSnapshot(context, service),
   );
@@ -198,6 +201,7 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
     id: drawId('snp', service),
     createdAt: service.now(),
     digest,
+    clusterId: snapshot.clusterId ?? null,
     nodes: snapshot.nodes.length,
     workloads: snapshot.workloads.length,
     replicas: totalReplicas(snapshot.workloads),
@@ -215,6 +219,7 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   for (;;) {
     const before = await deploymentByName(store, name);
     requireConditions(context, before);
+    const otherCluster = checkCluster(before, snapshot.clusterId);
     const id = before?.deployment.id ?? `dep_${row.id.slice(4)}`;
     const saving = await changeOptions(
       context,
@@ -231,11 +236,12 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
     }
     const isStored = before
       ? await replaceSnapshot(store, before.deployment, row, json, [
-          ...(await consequences(store, before, row, json)),
+          ...(await consequences(store, before, row, json, otherCluster !== undefined)),
           ...saving,
         ])
       : await createDeployment(store, { id, name, json }, row, saving);
     if (!isStored) continue;
+    if (otherCluster) warnings.push(otherCluster);
     await service.wakeEvents();
     return answer({ ...row, confirmedAt: row.createdAt }, before ? 200 : 201);
   }
@@ -247,14 +253,29 @@ async function consequences(
   before: KnownDeployment,
   { id, createdAt }: NewSnapshot,
   json: string,
+  isOtherCluster: boolean,
 ): Promise<Statement[]> {
   // Stored snapshots are canonical, and are compared with this one.
   const snapshot: Snapshot = JSON.parse(json);
-  const surviving = await survivingApprovals(store, before, snapshot, createdAt);
+  const surviving = isOtherCluster ? [] : await survivingApprovals(store, before, snapshot, createdAt);
   return [
     ...lapseApprovals(store, before.deployment, createdAt, surviving),
+    ...(isOtherCluster ? clusterChanged(store, before, id, createdAt) : []),
     ...extendApprovals(store, surviving, id),
     ...(await recordBill(store, before, snapshot, createdAt)),
+  ];
+}
+
+function clusterChanged(
+  store: TenantStore,
+  { deployment }: KnownDeployment,
+  snapshot: string,
+  createdAt: number,
+): Statement[] {
+  const data = { deployment: deployment.name, snapshot };
+  return [
+    changeDeployment(store, deployment.id, { reportedSaving: null }),
+    ...emit(store, { id: `evt_${snapshot.slice(4)}`, createdAt, type: 'cluster.changed', data }),
   ];
 }
 

@@ -15,7 +15,14 @@ const MAX_SURVIVORS = 5;
  * Checks a plan's moves against a later snapshot, within the options that the plan was made for. A move stands for any replica of its
  * workload on its node, because pods are replaced all the time. Stated costs are not checked.
  */
-export function stillHolds(snapshot: Snapshot, { slots, options }: Plan): CheckAnswer | InputErrors {
+export function stillHolds(
+  snapshot: Snapshot,
+  { slots, options, clusterId }: Plan,
+): CheckAnswer | InputErrors {
+  if (clusterId && snapshot.clusterId && clusterId !== snapshot.clusterId) {
+    const message = `The plan is for the cluster ${clusterId}, but the snapshot is of ${snapshot.clusterId}.`;
+    return { errors: [{ pointer: '/snapshot/clusterId', code: 'format', message }], total: 1 };
+  }
   const workloads = new Set(snapshot.workloads.map(workloadKey));
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
   // Drop exclusions of nodes and workloads that no longer exist.

@@ -63,6 +63,11 @@ export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodTy
     data: SnapshotEventData,
     example: { deployment: EXAMPLE_DEPLOYMENT.name, snapshot: EXAMPLE_SNAPSHOT.id },
   },
+  'cluster.changed': {
+    summary: "A deployment's snapshot came from another cluster than the one before",
+    data: SnapshotEventData,
+    example: { deployment: EXAMPLE_DEPLOYMENT.name, snapshot: EXAMPLE_SNAPSHOT.id },
+  },
   'subscription.test': {
     summary: 'A test event was requested',
     data: TestEventData,

@@ -24,6 +24,7 @@ export const events = sqliteTable(
         'job.failed',
         'snapshot.stale',
         'subscription.test',
+        'cluster.changed',
       ],
     }).notNull(),
     /** The payload, as JSON. */
