@@ -43,14 +43,14 @@ function start() {
     });
   const subscribe = async (url: string, types?: EventType[]) =>
     (await ask('POST', '', { url, ...(types && { types }) })).json<Shown>();
-  const send = ({ id }: Shown) =>
+  const send = ({ id }: Shown, patience = 20_000) =>
     sendDue(
       {
         db: env.DB,
         fetch: (url, init) => fetch(url, init),
         now: () => clock.now,
         allowsLoopback: true,
-        patience: 300,
+        patience,
       },
       { tenant: 'local', subscription: id },
     );
@@ -111,7 +111,8 @@ test('a redirect is not followed and fails, and a hanging receiver times out', a
   const [redirecting, hanging] = [addressFor('302'), addressFor('hang')];
   const subscriptions = [await subscribe(redirecting), await subscribe(hanging)];
   await tell('plan.ready');
-  for (const subscription of subscriptions) await send(subscription);
+  await send(subscriptions[0]);
+  await send(subscriptions[1], 300);
   expect(await deliveries(subscriptions[0] as Shown)).toMatchObject([{ state: 'pending', result: '302' }]);
   expect(await deliveries(subscriptions[1] as Shown)).toMatchObject([
     { state: 'pending', result: 'timeout' },
