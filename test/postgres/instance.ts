@@ -25,7 +25,7 @@ export async function startPostgres(isDurable = false): Promise<Instance> {
   // PostgreSQL refuses to run as root.
   const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
   if (user) chownSync(folder, user.uid, user.gid);
-  const options = { ...user, cwd: folder, env: { PATH: process.env['PATH'], PGDATA: join(folder, 'data') } };
+  const options = { ...user, cwd: folder, env: { ...process.env, PGDATA: join(folder, 'data') } };
   const run = (program: string, ...args: string[]) => promisify(execFile)(join(bin, program), args, options);
   writeFileSync(join(folder, 'password'), PASSWORD, { mode: 0o644 });
   await run(

@@ -25,7 +25,13 @@ async function start(steps: number, onStep: (step: number) => Promise<unknown>, 
     const solveStep: Runner['solveStep'] = async (_, [step] = Uint8Array.of(0)) => {
       ran.push(`${solverVersion}${step}`);
       await onStep(step);
-      return { isOver: step + 1 === steps, state: Uint8Array.of(step + 1), strategy: 'search', work: step };
+      return {
+        isOver: step + 1 === steps,
+        state: Uint8Array.of(step + 1),
+        strategy: 'search',
+        work: step,
+        solution: undefined,
+      };
     };
     const onFault = (...fault: unknown[]) => void faults.push(fault);
     const runner = { db, solverVersion, solveStep, now, onFault, newId: () => crypto.randomUUID() };
