@@ -37,7 +37,7 @@ export const RESUME: readonly Scenario[] = [
     async play(user) {
       await user.plan('--replicas-per-slot', '1');
       assertExit(await user.apply(['--commit']), 0, /All slots are done/);
-      assertExit(await user.apply(), 1, /^[^\n]*another run is not finished/);
+      assertExit(await user.apply(), 1, /^Cluster: .*\nerror: another run is not finished/);
       assertExit(await user.run(['rollback']), 0, /Rolling back: 3 moves in 3 slots, no downtime/);
       await user.assertOn('a,a,a');
     },
