@@ -9,7 +9,7 @@ import { openStorage } from '../server/storage.ts';
 import type { Snapshot } from '../src/model/snapshot.ts';
 import { readSettings } from '../src/platform/settings.ts';
 import { databaseBytes } from '../src/store/is-answering.ts';
-import { questionOf } from '../test/faults/questions.ts';
+import { drawWorkload } from '../src/workloads/draw-workload.ts';
 import { createDatabase, startPostgres } from '../test/postgres/instance.ts';
 import { generatedObjects } from './service/generated-dump.ts';
 import { measuredServer } from './service/measured-server.ts';
@@ -103,7 +103,7 @@ async function upload(): Promise<void> {
   const workloads = times(15_000, (w) => {
     const name = `checkout-service-${w}`;
     const replicas = times(10, (i) => ({
-      name: `${name}-${hash(name, 10)}-${hash(name + i, 5)}`,
+      name: `${name}-${hash(name, 10)}-${hash(name + i, 4)}${i}`,
       node: nodes[(10 * w + i) % 5_000].name,
     }));
     return { name, requests: { cpu: '100m' }, replicas };
@@ -121,21 +121,25 @@ async function upload(): Promise<void> {
   }
 }
 
+function requestOf(seed: number): object {
+  const drawn = drawWorkload({ kind: 'applications', seed, applications: 80, nodes: 100, locations: 5 });
+  if ('errors' in drawn) throw new Error(JSON.stringify(drawn.errors));
+  return { snapshot: drawn.snapshot, options: { workLimit: 3_000_000 } };
+}
+
 async function replicas(): Promise<void> {
-  const jobs = 16;
+  const jobs = 8;
   for (const count of [1, 2]) {
     const database = await newDatabase();
     const servers = await Promise.all(times(count, () => measuredServer(database)));
     const [{ ask, ended }] = servers;
     const total = () => servers.reduce((sum, { cpu }) => sum + cpu(), 0);
     const run = async (first: number, length: number) => {
-      const made = await Promise.all(
-        times(length, (i) => ask('POST', '/jobs', questionOf(4 * (first + i) + 3, false))),
-      );
+      const made = await Promise.all(times(length, (i) => ask('POST', '/jobs', requestOf(first + i))));
       for (const { id } of made) await ended(id);
     };
     // Compiles the solver in each replica.
-    await run(100, 2 * count);
+    await run(100, count);
     for (const { counts } of servers) counts.steps = 0;
     const before = total();
     await run(0, jobs);

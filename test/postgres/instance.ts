@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { chownSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -10,7 +10,6 @@ export const PASSWORD = 'never-in-a-log';
 
 export interface Instance {
   url: string;
-  pid(): number;
   /** Stops it as a crash would, and starts it again. */
   crash(): Promise<void>;
 }
@@ -52,7 +51,6 @@ export async function startPostgres(isDurable = false): Promise<Instance> {
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
   return {
     url: `postgres://restow:${PASSWORD}@127.0.0.1:${port}/postgres`,
-    pid: () => Number.parseInt(readFileSync(join(folder, 'data/postmaster.pid'), 'utf8'), 10),
     crash: async () => void (await control('restart')),
   };
 }

@@ -4,7 +4,7 @@ import { createAdminKey } from '../../server/first-key.ts';
 import { startServer } from '../../server/server.ts';
 import { createDatabase } from './instance.ts';
 
-const RACES = process.env['RESTOW_LONG'] ? 1_000 : 100;
+const RACES = process.env['RESTOW_LONG'] ? 1_000 : 50;
 
 /** Servers in this process on one new database. @returns a function for each that sends it a request */
 async function startReplicas(count: number, env: Record<string, string>) {

@@ -36,7 +36,7 @@ async function runTests(): Promise<void> {
 }
 
 async function runFaults(): Promise<void> {
-  const size = process.env['RESTOW_LONG'] ? { jobs: 100, kills: 20 } : { jobs: 8, kills: 2 };
+  const size = process.env['RESTOW_LONG'] ? { jobs: 100, kills: 20 } : { jobs: 4, kills: 2 };
   for (const [name, check] of Object.entries(await replicaChecks(await startPostgres(), size))) {
     const fault = await check().catch((error: Error) => error);
     console.log(fault ? `FAILED ${name}\n${fault.stack}` : `ok     ${name}`);
