@@ -26,6 +26,8 @@ export interface Room {
   readonly tallies: readonly Tally[];
   /** 1 where the node costs nothing until a plan uses it, [node]. */
   readonly unbilled: Uint8Array;
+  /** For a new node, the one of its pool with the number before; otherwise −1, [node]. */
+  readonly previous: Int32Array;
   /** [node] */
   readonly devices: readonly (NodeDevices | undefined)[];
   /** The stated device of its replicas, or −1, [group]. */

@@ -1,5 +1,6 @@
 import { type RoomDemand, roomDemand } from '../check/room-demand.ts';
 import { gpusIn, isGpu } from '../options/gpu-headroom.ts';
+import { openedIn, openedName } from '../options/openable.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { resourceUnits } from '../quantity.ts';
 import { countReplicas } from '../replicas/placement.ts';
@@ -78,6 +79,7 @@ export function roomOf(
       ),
     tallies,
     unbilled,
+    previous: previousInPool(nodes, options),
     devices: nodes.map(({ devices }) => devices && devicesOf(devices, resourceNames)),
     ...(gpuHeadroom && {
       gpuHeadroom: {
@@ -94,6 +96,14 @@ export function roomOf(
     groupDevice: Int32Array.from(variants, (variant) => variant?.device ?? -1),
   };
   return { room };
+}
+
+function previousInPool(nodes: readonly Node[], { openable = [] }: ResolvedOptions): Int32Array {
+  const [poolOf, indices] = [openedIn(openable), new Map(nodes.map(({ name }, n) => [name, n]))];
+  return Int32Array.from(nodes, ({ name }) => {
+    const found = poolOf(name);
+    return (found && indices.get(openedName(found.pool.name, found.index - 1))) ?? -1;
+  });
 }
 
 /** A node that is billed only in use takes no pod if its price is unknown. */

@@ -1,5 +1,5 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { endStateOf } from '../end-state.ts';
+import { endStateOf, scoreOfEnd } from '../end-state.ts';
 import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
 import { hasFinalRules, isPreferred, rankOf, scoreOf, withinFinalRules } from '../objective.ts';
 import { seedOf } from '../rng.ts';
@@ -21,6 +21,8 @@ export interface State {
   /** The shared incumbent, and the shared bounds by level of the objective. */
   best: Schedule;
   bounds: number[];
+  /** With pending pods: the least first level of any schedule that was offered, without the nodes that it holds. */
+  leastUnheld?: number;
   isProverDone?: boolean;
   /** Set by a prover that succeeded. */
   binding?: string[];
@@ -111,6 +113,11 @@ export function* offer(problem: Problem, state: State, schedule: Schedule): Task
   if (!better(problem, evaluate(problem, schedule), incumbent)) return;
   const { schedule: allowed, work } = withinFinalRules(problem, schedule);
   yield work;
+  const end = endStateOf(problem, schedule);
+  if (end.held.length > 0) {
+    const [value] = levelsOf(problem, scoreOfEnd(problem, { ...end, held: [] }));
+    state.leastUnheld = Math.min(value, state.leastUnheld ?? value);
+  }
   if (isPreferred(problem, allowed, state.best)) state.best = allowed;
 }
 
@@ -118,9 +125,12 @@ export function raiseBounds(state: State, bounds: readonly number[]): void {
   state.bounds = state.bounds.map((bound, level) => Math.max(bound, bounds[level]));
 }
 
-/** The relative gap of the first level. Surcharges for unmet demands would dwarf it, so they are not in its base. */
-export function gapOf(problem: Problem, { best, bounds }: State): number {
-  const [value] = levelsOf(problem, scoreOf(problem, best));
+/**
+ * The relative gap of the first level that more search could close. No bound counts held nodes, so they are left out.
+ * Surcharges for unmet demands would dwarf it, so they are not in its base.
+ */
+export function gapOf(problem: Problem, { best, bounds, leastUnheld = Infinity }: State): number {
+  const value = Math.min(levelsOf(problem, scoreOf(problem, best))[0], leastUnheld);
   return (value - bounds[0]) / Math.max(1, problem.surcharge > 0 ? value % problem.surcharge : value);
 }
 

@@ -119,7 +119,7 @@ export class Evictor {
     const workload = layout.problem.groupWorkload[group];
     const [open, full]: number[][] = [[], []];
     for (let node = 0; node < layout.problem.nodes; node++)
-      if (layout.mayMove(group, node) && !this.#closed.includes(node))
+      if (layout.mayMove(group, node) && !layout.isSurplus(node) && !this.#closed.includes(node))
         (layout.hasCapacity(workload, node) ? open : full).push(node);
     const ranked = (nodes: number[], key: (node: number) => number): number[] => {
       layout.evaluations += 8 * nodes.length;

@@ -100,6 +100,12 @@ export class Layout {
     return this.room.unbilled[node] === 1 && !this.opened.has(node);
   }
 
+  /** Whether a search may skip the node, because an equal new one before it is unused too. */
+  isSurplus(node: number): boolean {
+    const previous = this.room.previous[node];
+    return previous >= 0 && this.opens(node) && this.opens(previous);
+  }
+
   /** What using the node would add to `openedPrice`. */
   priceOfOpening(node: number): number {
     return this.opens(node) ? this.#bill.priceOfAdding(node) : 0;

@@ -190,7 +190,7 @@ class RoomSearch {
     const together = [...layout.places.filter(isBeside).map((place) => place.pod), pod];
     if (this.#bounds.scarceResource(together, () => 1) >= 0) return false;
     const candidates = [...pod.allowed.keys()]
-      .filter((node) => pod.allowed[node])
+      .filter((node) => pod.allowed[node] && !layout.isSurplus(node))
       .map((node) => {
         const least = leastEvictions(layout, pod.template, node);
         const [opens, whole] = [layout.opens(node), layout.priceOfOpening(node)];
