@@ -1,6 +1,7 @@
 /** `npm run test:cluster`: Restow on real control planes. See README.md. The last line is `N passed, N failed`. */
 
 import { readFlags, UsageError } from '../../client/terminal/flags.ts';
+import { testAdd } from './add.ts';
 import { testAutomatic } from './agent/automatic.ts';
 import { testChart } from './agent/chart.ts';
 import { testExtender } from './agent/extender.ts';
@@ -88,6 +89,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['between', () => testBetween(cases)],
   ['scheduler', () => testScheduler(cases, seed, isFull ? 1100 : 50)],
   ['room', () => playScenarios(cases, roomScenarios(seed), isFull)],
+  ['add', () => testAdd(cases, seed, isFull ? 60 : 6)],
   ['ways', () => testWays(cases)],
   ['kubectl', () => testKubectl(cases)],
   ['kubeconfigs', () => testKubeconfigs(cases, seed, isFull ? 500 : 50)],
