@@ -17,6 +17,7 @@ export const RUN_FLAGS = {
     multiple: true,
   },
   'add-namespace': valueFlag('NAME', 'for --add: the namespace of manifests that state none'),
+  'accept-uncounted': switchFlag('for --add: leave out resources whose pods cannot be counted'),
   'right-size': switchFlag('plan as if requests had been lowered to what usage allows'),
   spot: switchFlag('also allow spot nodes, for stateless workloads with several replicas'),
   arm: switchFlag('also allow new Arm nodes'),

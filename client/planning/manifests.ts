@@ -1,5 +1,5 @@
 import { decodeStream } from '../../src/input/bytes.ts';
-import { type Manifests, readManifests } from '../../src/planning/what-if.ts';
+import { type Manifests, readManifests } from '../../src/planning/what-if/manifests.ts';
 import { failureIn, visitFiles } from '../input/files.ts';
 import { UsageError } from '../terminal/flags.ts';
 import type { PlanValues } from './arguments.ts';
@@ -8,10 +8,12 @@ import type { PlanValues } from './arguments.ts';
 export async function manifestsOf({
   add,
   'add-namespace': namespace,
+  'accept-uncounted': acceptUncounted,
   files,
   out,
 }: PlanValues): Promise<Manifests | undefined> {
   if (add === undefined && namespace !== undefined) throw new UsageError('--add-namespace needs --add');
+  if (add === undefined && acceptUncounted) throw new UsageError('--accept-uncounted needs --add');
   if (add === undefined) return undefined;
   if (out !== undefined)
     throw new UsageError('--add conflicts with --out: its plan is for a cluster that does not exist yet');
@@ -25,5 +27,5 @@ export async function manifestsOf({
     objects.push(read);
   });
   if (objects.length === 0) throw new UsageError(`--add: found no JSON or YAML file in ${add.join(', ')}`);
-  return { objects: objects.flat(), namespace };
+  return { objects: objects.flat(), namespace, acceptUncounted };
 }

@@ -3,7 +3,7 @@ import { someOf } from '../../src/planning/report/wording.ts';
 import type { Terminal } from './terminal.ts';
 
 const LABEL_WIDTH = 10;
-const STANDALONE: readonly string[] = ['input', 'catalog', 'unsupported'];
+const STANDALONE: readonly string[] = ['input', 'catalog', 'unsupported', 'what-if'];
 
 export function widthOf({ columns, env }: Terminal): number {
   return Math.max(40, columns || Number(env['COLUMNS']) || 80);

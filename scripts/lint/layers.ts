@@ -51,6 +51,7 @@ const LAYERS: Record<string, readonly string[]> = {
     'zod',
     'kubernetes-types',
   ],
+  'src/planning/what-if/rollouts.ts': ['src/solver/rng.ts', 'src/solver/room/pod-filters.ts'],
   'src/webhooks': ['src/model', 'zod', 'jose'],
   'src/engine': ['src/solver/highs.ts', 'node_modules/highs/build/highs.wasm'],
   'src/store': ['src/model', 'drizzle-orm'],

@@ -143,9 +143,10 @@ export class Prices {
     const what = [node.instanceType ?? 'no instance type', locationOf(node) ?? 'no zone', node.capacityType];
     const [row] = this.#rows.get(folded(node.instanceType ?? '')) ?? [];
     const field = row && PLACE_FIELDS.find((each) => !matches(row, each, node));
-    return (
-      what.join(', ') + (field ? `; its row has ${field} "${row[field]}", not "${node[field] ?? ''}"` : '')
-    );
+    const hint = field
+      ? `; its row has ${field} "${row[field]}", not "${node[field] ?? ''}"`
+      : row && `; its row has capacityType "${row.capacityType ?? 'on-demand'}", not "${node.capacityType}"`;
+    return what.join(', ') + (hint ?? '');
   }
 
   /** The prices of the most specific rows that match the node. */

@@ -89,6 +89,33 @@ export const GroupLimit = z
   .strictObject({ group: z.string().max(253), remaining: Resources })
   .meta({ id: 'GroupLimit', description: 'What a node group may still add, over all instance types.' });
 
+const WorkloadSize = z
+  .strictObject({ pods: z.int().min(0), requests: Resources.describe('Of one pod.') })
+  .meta({ id: 'WorkloadSize' });
+
+export const WorkloadChange = z
+  .strictObject({
+    workload: Sentence.describe('Its kind, namespace and name.'),
+    before: WorkloadSize,
+    after: WorkloadSize,
+    refused: z.int().min(0).describe('New pods that no node helps, such as those beyond a quota.'),
+  })
+  .meta({ id: 'WorkloadChange' });
+
+export const WhatIfFacts = z
+  .strictObject({
+    workloads: z.array(WorkloadChange).meta({ maxItems: LIMITS.workloads }),
+    dependsOnOrder: z
+      .boolean()
+      .describe('Whether some order of rollouts and scheduling leaves a pod without room.'),
+    uncounted: z
+      .array(Sentence)
+      .meta({ maxItems: LIMITS.workloads })
+      .describe('Resources whose pods are unknown.'),
+  })
+  .meta({ id: 'WhatIfFacts', description: 'What added manifests change, beside their pending pods.' });
+export type WhatIfFacts = z.infer<typeof WhatIfFacts>;
+
 export const Alternatives = z
   .strictObject({
     offers: z
@@ -112,6 +139,7 @@ export const Alternatives = z
       .optional()
       .describe('Stateless workloads with several replicas that do not refuse spot nodes.'),
     rightSizing: RightSizing.optional(),
+    whatIf: WhatIfFacts.optional(),
     unprotected: z
       .array(UnprotectedWorkload)
       .meta({ maxItems: LIMITS.workloads })

@@ -26,7 +26,8 @@ import { unsupportedOwners } from './unsupported.ts';
 import { UsageByOwner } from './usage/by-owner.ts';
 import { withUsage } from './usage/peaks.ts';
 import { readingsIn } from './usage/readings.ts';
-import { type Manifests, WhatIf } from './what-if.ts';
+import type { Manifests } from './what-if/manifests.ts';
+import { WhatIf } from './what-if.ts';
 
 export interface Settings extends Given, CatalogSettings {
   /** Pools of the request. Nodes keep the labels by which they select. */
@@ -46,6 +47,11 @@ type Warning = NonNullable<Snapshot['warnings']>[number];
 /** Karpenter's default disruption budget. */
 const LIVE_NODES_PER_SLOT = '10%';
 
+const AUTO_MODE_FEE =
+  'Estimated prices leave out the management fee that EKS Auto Mode adds to each node. State your prices to include it.';
+const isAutoMode = ({ labels }: ClusterNode): boolean =>
+  labels.get('eks.amazonaws.com/compute-type') === 'auto';
+
 /**
  * Converts a List of Kubernetes objects. The snapshot carries the cluster's safeguards, its warnings, and what the
  * steps of a report need.
@@ -54,11 +60,14 @@ const LIVE_NODES_PER_SLOT = '10%';
  */
 export function prepareCluster(objects: unknown, settings: Settings, errors: ErrorList): ClusterSnapshot {
   if (settings.manifests) {
-    const whatIf = new WhatIf(objects, settings.manifests);
-    const cluster = prepareCluster(whatIf.objects, { ...settings, manifests: undefined }, errors);
-    if (errors.total > 0) return cluster;
-    const { warnings = [], ...snapshot } = whatIf.completed(cluster.snapshot);
-    return { ...cluster, snapshot: { ...snapshot, warnings: boundedWarnings(warnings) } };
+    let last: ClusterSnapshot | undefined;
+    const withManifests = new WhatIf(objects, settings.manifests).cluster((list, isDraft) => {
+      // The notes of a what-if depend on the offers, so they are never deferred.
+      const deferOffers = isDraft ? () => undefined : undefined;
+      last = prepareCluster(list, { ...settings, manifests: undefined, deferOffers }, errors);
+      return errors.total > 0 ? undefined : last;
+    });
+    return withManifests ?? (last as ClusterSnapshot);
   }
   for (const check of [selfCalls, duplicateCalls, tooMuchStress]) check(settings, errors);
   const cluster = toSnapshot(objects, settings, errors);
@@ -74,6 +83,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   const notices = [...(settings.notices ?? [])];
   const nodes = readNodes(index.all('Node'));
   const pools = groupMinimums(groups, nodes, (text) => notices.push(text));
+  if (cluster.snapshot.assumptions?.estimatedPrices && nodes.some(isAutoMode)) notices.push(AUTO_MODE_FEE);
   const protectedNodes = seeminglyEmpty({ ...cluster, warnings });
   // A plan for a live cluster is meant for `apply`, so it never has moves that `apply` refuses.
   const { unsupported, manual } = unsupportedOwners(

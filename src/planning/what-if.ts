@@ -1,14 +1,29 @@
 /** Turns manifests into pending pods, so that `makeRoom` answers whether a deployment fits and what it costs. */
-import { readDocuments } from '../input/documents.ts';
 import { ReadError } from '../input/read-error.ts';
-import { isRecord, type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
-import { isLive } from '../kubernetes/pods/live.ts';
+import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { MANIFEST_OWNER } from '../kubernetes/pods/pending.ts';
+import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';
+import type { WhatIfFacts } from '../model/cluster-facts.ts';
 import { LIMITS } from '../model/limits.ts';
 import { judged, refusing } from '../model/problem/repair.ts';
-import { parseQuantity } from '../model/quantity.ts';
-import type { Snapshot, Workload } from '../model/snapshot.ts';
+import { formatUnits, unitsOf } from '../model/quantity.ts';
+import { type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { counted } from '../model/values/counted.ts';
+import { boundedWarnings } from './bounded-warnings.ts';
+import { Admission, devicesOf } from './what-if/admission.ts';
+import { type Change, changesOf, isBound } from './what-if/changes.ts';
+import {
+  claimsOf,
+  type SharedClaim,
+  sharedClaims,
+  tiedTogether,
+  volumesOf,
+  withoutClaims,
+} from './what-if/claims.ts';
+import { keyOf, type Manifests, metadataOf, namespaceOf, Objects } from './what-if/manifests.ts';
+import { mayStartPods } from './what-if/operators.ts';
+import { type Addition, admissionRefusals, amountsOf, type Refusal } from './what-if/quotas.ts';
+import { playRollouts, type Stall } from './what-if/rollouts.ts';
 
 /** The code of the warnings that mark a snapshot as hypothetical. */
 export const WHAT_IF = 'what-if';
@@ -17,280 +32,321 @@ const MAX_PODS = 20_000;
 /** DaemonSet pods have no other node to go to, so they get room first. */
 const DAEMON_PRIORITY = 2_000_001_000;
 
-export interface Manifests {
-  readonly objects: readonly JsonRecord[];
-  /** For objects that state none, as `helm template` prints them. */
-  readonly namespace?: string | undefined;
+/** Converts a List of objects. @param isDraft whether the snapshot needs no offers @returns undefined if the objects are faulty */
+type Convert = (list: unknown, isDraft: boolean) => ClusterSnapshot | undefined;
+
+/** A change with the pods that it adds. */
+interface Planned {
+  readonly change: Change;
+  /** Names their workload, as `namespace/name`. */
+  readonly owner: string;
+  /** A pod like those that it adds, even if it adds none. */
+  readonly sample: JsonRecord;
+  readonly added: readonly JsonRecord[];
+  /** The pods that keep running until new ones have started. */
+  readonly old: readonly JsonRecord[];
+  readonly shared: readonly SharedClaim[];
 }
 
-/** Reads the output of `helm template` or Kustomize. @throws ReadError */
-export async function readManifests(text: AsyncIterable<string> | Iterable<string>): Promise<JsonRecord[]> {
-  const objectsIn = (value: unknown): JsonRecord[] => {
-    if (value === null || value === undefined) return [];
-    if (Array.isArray(value)) return value.flatMap(objectsIn);
-    if (isRecord(value) && Array.isArray(value['items'])) return objectsIn(value['items']);
-    if (isRecord(value) && typeof value['kind'] === 'string') return [value];
-    throw new ReadError(
-      'a document is not a Kubernetes object: it needs "kind". Render a chart with `helm template`',
-    );
-  };
-  const objects = (await Array.fromAsync(readDocuments(text))).flatMap(objectsIn);
-  if (objects.length === 0) throw new ReadError('found no Kubernetes objects');
-  return objects;
-}
+const isDaemon = ({ manifest }: Change): boolean => manifest['kind'] === 'DaemonSet';
+const nameOf = (pod: JsonRecord): string => `${namespaceOf(pod)}/${metadataOf(pod)['name']}`;
 
-const metadataOf = (object: unknown): JsonRecord => recordAt(object, 'metadata');
-const keyOf = (object: JsonRecord): string =>
-  `${object['kind']} ${metadataOf(object)['namespace'] ?? 'default'}/${metadataOf(object)['name']}`;
-
-function templateOf(object: JsonRecord): JsonRecord | undefined {
-  const template = object['kind'] === 'Pod' ? object : recordAt(object, 'spec', 'template');
-  return Array.isArray(recordAt(template, 'spec')['containers']) ? template : undefined;
-}
-
-/** Kinds whose pod templates start no pod by themselves. */
-const INERT = /(Policy|Template|Runtime|Definition|^CronJob)$/;
-
-function hasContainers(value: unknown): boolean {
-  if (Array.isArray(value)) return value.some(hasContainers);
-  return (
-    isRecord(value) && (recordsIn(value['containers']).length > 0 || Object.values(value).some(hasContainers))
-  );
-}
-
-/** Whether an operator, which may start pods for it, owns this kind. */
-function isCustom({ apiVersion }: JsonRecord): boolean {
-  const [group] = String(apiVersion).split('/');
-  return group.includes('.') && !group.endsWith('.k8s.io');
-}
-
-/** For a manifest without a pod template. @throws ReadError if it holds pods elsewhere */
-function notesOnUncounted(manifest: JsonRecord): string[] {
-  const key = keyOf(manifest);
-  if (!INERT.test(String(manifest['kind'])) && hasContainers(manifest['spec']))
-    throw new ReadError(
-      `cannot tell whether ${key} fits: Restow reads pods only from spec.template. Leave it out to ask about the rest`,
-    );
-  if (manifest['kind'] === 'CronJob') return [`${key} is not counted.`];
-  return isCustom(manifest) ? [`${key} is not counted, nor any pod that an operator starts for it.`] : [];
-}
-
-/** A cluster's objects with a deployment added. */
+/** A cluster with a deployment added. */
 export class WhatIf {
-  readonly objects: { items: JsonRecord[] };
-  readonly #notes: string[] = [];
-  readonly #known: Map<string, JsonRecord>;
-  readonly #byKind: Map<unknown, JsonRecord[]>;
-  /** The pods that each manifest adds, by the name of their workload. */
-  readonly #added = new Map<string, { key: string; pods: number }>();
+  readonly #list: unknown;
+  readonly #objects: Objects;
+  readonly #admission: Admission;
+  readonly #planned: Planned[] = [];
+  /** The keys of the manifests that may start pods which are not counted. */
+  readonly #uncounted: string[] = [];
 
   /** @throws ReadError */
-  constructor(list: unknown, { objects, namespace = 'default' }: Manifests) {
-    const items = recordsIn(recordAt(list)['items']);
-    const manifests = objects
-      .filter((object) => !/test/.test(String(recordAt(object, 'metadata', 'annotations')['helm.sh/hook'])))
-      .map((object) => ({
-        ...object,
-        metadata: { ...metadataOf(object), namespace: metadataOf(object)['namespace'] || namespace },
-      }));
-    this.#known = new Map(items.map((item) => [keyOf(item), item]));
-    this.#byKind = Map.groupBy<unknown, JsonRecord>([...manifests, ...items], (item) => item['kind']);
-    const replaced = new Set<string>();
-    const pods = [...new Map(manifests.map((one) => [keyOf(one), one])).values()].flatMap((one) =>
-      this.#podsOf(one, replaced),
-    );
-    // Pods that wait already are no part of the question.
-    const isWaiting = (item: JsonRecord): boolean =>
-      item['kind'] === 'Pod' && !recordAt(item, 'spec')['nodeName'];
-    const staying = items.filter(
-      (item) => !isWaiting(item) && !this.#lineOf(item).some((key) => replaced.has(key)),
-    );
-    this.objects = { ...recordAt(list), items: [...staying, ...pods] };
-  }
-
-  /** Adds the notes, and a pod of each DaemonSet for each of its nodes. @throws ReadError if a pod could not be converted */
-  completed(snapshot: Snapshot): Snapshot {
-    const ownerOf = ({ namespace, name }: Workload): string =>
-      [`${namespace}/${name}`, `${namespace}/${name.replace(/(\.pending)?(\.\d+)?$/, '')}`].find((key) =>
-        this.#added.has(key),
-      ) ?? '';
-    const converted = Map.groupBy(
-      snapshot.workloads.filter(({ pending }) => pending),
-      ownerOf,
-    );
-    for (const [name, { key, pods }] of this.#added)
-      if ((converted.get(name) ?? []).reduce((sum, { pending = 0 }) => sum + pending, 0) < pods)
-        throw new ReadError(
-          `cannot tell whether ${key} fits: its pods have a misspelt field or a rule that Restow does not model, such as nodeName, another scheduler, a resource claim, a scheduling gate, a port that a DaemonSet holds or a single-node volume in use`,
-        );
-    const workloads = snapshot.workloads.flatMap((workload) =>
-      workload.pending && this.#added.get(ownerOf(workload))?.key.startsWith('DaemonSet ')
-        ? onEveryNode(workload, snapshot)
-        : workload,
-    );
-    const notes = this.#notes.length > 0 ? this.#notes : ['The manifests have no workloads.'];
-    const warnings = notes.map((message, i) => ({ code: WHAT_IF, subject: `manifest ${i + 1}`, message }));
-    return { ...snapshot, workloads, warnings: [...warnings, ...(snapshot.warnings ?? [])] };
-  }
-
-  /** The keys of an object and of its controllers. */
-  #lineOf(object: JsonRecord): string[] {
-    const line = [keyOf(object)];
-    for (
-      let at: JsonRecord | undefined = object;
-      at && line.length < 4;
-      at = this.#known.get(line.at(-1) ?? '')
-    ) {
-      const owner = recordsIn(metadataOf(at)['ownerReferences']).find(({ controller }) => controller);
-      if (!owner) break;
-      line.push(keyOf({ kind: owner['kind'], metadata: { ...metadataOf(at), name: owner['name'] } }));
-    }
-    return line;
-  }
-
-  /** @param replaced gets the manifest's key if its running pods go */
-  #podsOf(manifest: JsonRecord, replaced: Set<string>): JsonRecord[] {
-    const [key, template] = [keyOf(manifest), templateOf(manifest)];
-    const { name, namespace } = metadataOf(manifest);
-    if (!template) {
-      this.#notes.push(...notesOnUncounted(manifest));
-      return [];
-    }
-    if (typeof name !== 'string')
-      throw new ReadError(`a ${manifest['kind']} of the manifests has no metadata.name`);
-    const old = this.#known.get(key);
-    const wanted = this.#replicasOf(manifest, old);
-    const running = (this.#byKind.get('Pod') ?? []).filter(
-      (pod) => old && recordAt(pod, 'spec')['nodeName'] && isLive(pod) && this.#lineOf(pod).includes(key),
-    ).length;
-    const isDaemon = manifest['kind'] === 'DaemonSet';
-    const isSame = old !== undefined && placementOf(templateOf(old)) === placementOf(template);
-    const kept = isSame && (isDaemon || running <= wanted) ? Math.min(running, wanted) : 0;
-    if (kept === 0) replaced.add(key);
-    const twin = old
-      ? undefined
-      : [...this.#known.keys()].find(
-          (other) => other.startsWith(`${manifest['kind']} `) && other.endsWith(`/${name}`),
-        );
-    const size = isDaemon ? 'a pod on each node' : counted(wanted, 'pods');
-    const news = `is new: ${size}${twin ? `. It does not replace ${twin}, which is in another namespace` : ''}`;
-    const changed =
-      kept === wanted && isSame ? 'needs no more room' : `replaces ${counted(running, 'pods')} by ${size}`;
-    this.#notes.push(`${key} ${old ? changed : news}.`);
-    for (const missing of this.#missing(namespace, recordAt(template, 'spec')))
-      this.#notes.push(`${key} needs ${missing}, which is in neither the dump nor the manifests.`);
-    let owner = name;
-    while (this.#added.has(`${namespace}/${owner}`)) owner += `-${String(manifest['kind']).toLowerCase()}`;
-    this.#added.set(`${namespace}/${owner}`, { key, pods: wanted - kept });
-    if ([...this.#added.values()].reduce((sum, { pods }) => sum + pods, 0) > MAX_PODS)
+  constructor(list: unknown, manifests: Manifests) {
+    this.#list = list;
+    this.#objects = new Objects(list, manifests);
+    this.#admission = new Admission(this.#objects);
+    const changes = this.#objects.manifests.flatMap((manifest) => {
+      const known = changesOf(manifest, this.#objects);
+      if (!known && mayStartPods(manifest)) this.#uncounted.push(keyOf(manifest));
+      return known ?? [];
+    });
+    if (this.#uncounted.length > 0 && !manifests.acceptUncounted)
+      throw new ReadError(
+        `cannot tell whether ${this.#uncounted.slice(0, 10).join(', ')} fits: an operator may start pods for it that Restow cannot count. To ask about the rest, pass --accept-uncounted (acceptUncounted)`,
+      );
+    if (changes.reduce((sum, { replicas, kept }) => sum + replicas - kept, 0) > MAX_PODS)
       throw new ReadError(`the manifests add more than ${MAX_PODS} pods`);
-    return Array.from({ length: wanted - kept }, (_, i) => ({
+    for (const change of changes) this.#planned.push(this.#plan(change, changes));
+  }
+
+  /**
+   * The cluster at the moment of the largest shortage: the end of all rollouts, unless one stalls before that.
+   * @throws ReadError if a pod could not be converted
+   */
+  cluster(convert: Convert): ClusterSnapshot | undefined {
+    const planned = this.#planned;
+    const isRolling = planned.some(({ old }) => old.length > 0);
+    const everything = planned.map(({ old, added }) => ({ old: old.map(nameOf), pods: added.length }));
+    const draft = this.#converted(convert, everything, isRolling);
+    if (!draft) return undefined;
+    const pending = this.#pendingIn(draft.snapshot);
+    const rollouts = planned.map(({ change }, i) => ({
+      ...change,
+      workloads: pending[i].map(workloadKey),
+      old: everything[i].old,
+    }));
+    const { mayFail, stalls } = playRollouts(draft.snapshot, rollouts);
+    const cluster = isRolling ? this.#converted(convert, stalls, false) : draft;
+    if (!cluster) return undefined;
+    const additions = planned.map(
+      ({ change, sample }, i): Addition => ({ change, pod: sample, count: podsIn(pending[i]) }),
+    );
+    const refusals = [
+      ...admissionRefusals(additions, this.#objects),
+      ...planned.flatMap((one) => this.#obstacles(one)),
+    ];
+    const notes = [
+      ...refusals.map(({ change, message }) => `${change.key}: ${message}.`),
+      ...this.#uncounted.map((key) => `${key} is not counted, nor any pod that an operator starts for it.`),
+      ...planned.flatMap((one, i) => this.#notes(one, stalls[i], cluster.snapshot)),
+      ...this.#objects.manifests.flatMap((one) =>
+        one['kind'] === 'CronJob' ? `${keyOf(one)} is not counted.` : [],
+      ),
+    ];
+    const whatIf: WhatIfFacts = {
+      workloads: additions.map((one) => rowOf(one, refusals)),
+      dependsOnOrder: mayFail || refusals.some(({ pods }) => pods === 0),
+      uncounted: this.#uncounted,
+    };
+    const { warnings = [], alternatives = { offers: [] } } = cluster.snapshot;
+    const own = (notes.length > 0 ? notes : ['The manifests have no workloads.']).map((message, i) => ({
+      code: WHAT_IF,
+      subject: `manifest ${i + 1}`,
+      message,
+    }));
+    const snapshot = {
+      ...cluster.snapshot,
+      warnings: boundedWarnings([...own, ...warnings]),
+      alternatives: { ...alternatives, whatIf },
+    };
+    return { ...cluster, snapshot };
+  }
+
+  #plan(change: Change, all: readonly Change[]): Planned {
+    const { manifest, template, replicas, kept, pods, maxUnavailable } = change;
+    const namespace = namespaceOf(manifest);
+    let name = String(metadataOf(manifest)['name']);
+    while (this.#planned.some(({ owner }) => owner === `${namespace}/${name}`))
+      name += `-${String(manifest['kind']).toLowerCase()}`;
+    const shared = replicas > kept ? sharedClaims(change, all, this.#objects) : [];
+    const spec = this.#admission.specOf(change);
+    const tied = tiedTogether(shared, spec);
+    // Spread constraints with `matchLabelKeys` tell revisions apart by this label.
+    const hash = kept > 0 ? recordAt(pods[0], 'metadata', 'labels')['pod-template-hash'] : 'added';
+    const labels = {
+      ...recordAt(template, 'metadata', 'labels'),
+      ...tied.labels,
+      ...(manifest['kind'] === 'Deployment' && hash !== undefined && { 'pod-template-hash': hash }),
+    };
+    const podOf = (ordinal: number): JsonRecord => ({
       ...{ apiVersion: 'v1', kind: 'Pod', status: { phase: 'Pending' } },
       metadata: {
-        ...{ name: `${owner.slice(0, 200)}-added-${kept + i}`, namespace },
-        ...{ labels: metadataOf(template)['labels'], annotations: metadataOf(template)['annotations'] },
-        ownerReferences: [
-          { apiVersion: 'restow.dev/v1', kind: MANIFEST_OWNER, name: owner, controller: true },
-        ],
-      },
-      spec: this.#admitted(manifest, recordAt(template, 'spec'), kept + i),
-    }));
-  }
-
-  /** The objects that a pod names, and without which it would not start. */
-  #missing(namespace: unknown, { volumes, priorityClassName: priority }: JsonRecord): string[] {
-    const has = (kind: string, name: unknown, within?: unknown): boolean =>
-      (this.#byKind.get(kind) ?? [])
-        .map(metadataOf)
-        .some((one) => one['name'] === name && (within ?? one['namespace']) === one['namespace']);
-    const claims = recordsIn(volumes)
-      .flatMap((volume) => recordAt(volume, 'persistentVolumeClaim')['claimName'] ?? [])
-      .filter((claim) => !has('PersistentVolumeClaim', claim, namespace));
-    const lacksClass = priority && !String(priority).startsWith('system-') && !has('PriorityClass', priority);
-    return [
-      ...claims.map((claim) => `the claim ${claim}`),
-      ...(lacksClass ? [`the PriorityClass ${priority}`] : []),
-    ];
-  }
-
-  /** A manifest without a count keeps the present one. An autoscaler raises it to its minimum. */
-  #replicasOf(manifest: JsonRecord, old: JsonRecord | undefined): number {
-    const { replicas, parallelism, completions } = recordAt(manifest, 'spec');
-    const count = replicas ?? parallelism ?? recordAt(old, 'spec')['replicas'] ?? 1;
-    if (typeof count !== 'number' || !Number.isInteger(count) || count < 0)
-      throw new ReadError(`${keyOf(manifest)}: the number of replicas is not a whole number`);
-    const autoscaler = this.#byKind.get('HorizontalPodAutoscaler')?.find((hpa) => {
-      const { kind, name } = recordAt(hpa, 'spec', 'scaleTargetRef');
-      return keyOf({ kind, metadata: { ...metadataOf(hpa), name } }) === keyOf(manifest);
-    });
-    const least = count > 0 ? Math.ceil(Number(recordAt(autoscaler, 'spec')['minReplicas'])) || 0 : 0;
-    return Math.min(Math.max(count, least), Number(completions) || Number.POSITIVE_INFINITY);
-  }
-
-  /** A pod's spec after the API server's defaults and admission. Claims that are not bound yet fit any node. */
-  #admitted(manifest: JsonRecord, spec: JsonRecord, ordinal: number): JsonRecord {
-    const { name, namespace } = metadataOf(manifest);
-    const ranges = (this.#byKind.get('LimitRange') ?? [])
-      .filter((range) => metadataOf(range)['namespace'] === namespace)
-      .flatMap((range) => recordsIn(recordAt(range, 'spec')['limits']))
-      .filter(({ type }) => type === 'Container');
-    const defaults = Object.assign(
-      {},
-      ...ranges.flatMap((range) => [recordAt(range, 'default'), recordAt(range, 'defaultRequest')]),
-    );
-    const [containers, initContainers] = ['containers', 'initContainers'].map((list) =>
-      recordsIn(spec[list]).map((container) => ({
-        ...container,
-        resources: {
-          ...recordAt(container, 'resources'),
-          requests: { ...defaults, ...requestsOf(container) },
+        ...{
+          name: `${name.slice(0, 200)}-added-${ordinal}`,
+          namespace,
+          labels,
+          annotations: metadataOf(template)['annotations'],
         },
-      })),
-    );
-    const devices = containers.flatMap(({ resources }) =>
-      Object.keys(resources.requests).filter((key) => key.includes('/')),
-    );
-    const claims = recordsIn(recordAt(manifest, 'spec')['volumeClaimTemplates']).map((claim) => ({
-      name: metadataOf(claim)['name'],
-      persistentVolumeClaim: { claimName: `${metadataOf(claim)['name']}-${name}-${ordinal}` },
-    }));
-    const volumes = [...recordsIn(spec['volumes']), ...claims].filter((volume: JsonRecord) => {
-      const { claimName } = recordAt(volume, 'persistentVolumeClaim');
-      const claim = this.#known.get(`PersistentVolumeClaim ${namespace}/${claimName}`);
-      return claimName ? recordAt(claim, 'status')['phase'] === 'Bound' : !volume['ephemeral'];
+        ownerReferences: [{ apiVersion: 'restow.dev/v1', kind: MANIFEST_OWNER, name, controller: true }],
+      },
+      spec: { ...spec, affinity: tied.affinity, volumes: volumesOf(change, ordinal, this.#objects) },
     });
-    const priorityClass = this.#byKind
-      .get('PriorityClass')
-      ?.find((one) => metadataOf(one)['name'] === spec['priorityClassName']);
-    const tolerations = [
-      ...recordsIn(spec['tolerations']),
-      ...devices.map((key) => ({ key, operator: 'Exists', effect: 'NoSchedule' })),
+    const added = Array.from({ length: replicas - kept }, (_, i) => podOf(kept + i));
+    // A rollout stops the pods that are not Ready first.
+    const isUnready = (pod: JsonRecord): boolean =>
+      recordsIn(recordAt(pod, 'status')['conditions']).some(
+        ({ type, status }) => type === 'Ready' && status === 'False',
+      );
+    const old = maxUnavailable < replicas ? pods.filter((pod) => isBound(pod) && !isUnready(pod)) : [];
+    return { change, owner: `${namespace}/${name}`, sample: podOf(0), added, old, shared };
+  }
+
+  /** @param stalls by change, how far its rollout has got. Without one, it is complete. */
+  #converted(
+    convert: Convert,
+    stalls: readonly (Stall | undefined)[],
+    isDraft: boolean,
+  ): ClusterSnapshot | undefined {
+    const replaced = this.#planned.map(({ change }) => change).filter(({ kept }) => kept === 0);
+    const [keys, pods] = [
+      new Set(replaced.map(({ key }) => key)),
+      new Set(replaced.flatMap((change) => change.pods)),
     ];
-    return { ...spec, containers, initContainers, volumes, tolerations, priority: priorityClass?.['value'] };
+    const running = new Set(stalls.flatMap((stall) => stall?.old ?? []));
+    const stalled = new Set(
+      this.#planned.flatMap(({ change }, i) => (stalls[i]?.old.length ? change.key : [])),
+    );
+    const staying = this.#objects.items.flatMap((item) => {
+      const line = this.#objects.lineOf(item);
+      const isReplaced = pods.has(item) || line.some((key) => keys.has(key));
+      if (item['kind'] !== 'Pod') return !isReplaced || line.some((key) => stalled.has(key)) ? item : [];
+      // An old pod hands its claims on. Pods that wait already are no part of the question.
+      if (running.has(nameOf(item))) return withoutClaims(item);
+      return isReplaced || !isBound(item) ? [] : item;
+    });
+    const added = this.#planned.map((one, i) => one.added.slice(0, stalls[i]?.pods));
+    // New nodes run the new DaemonSets too.
+    const daemonSets = this.#planned.flatMap(({ change, sample }) => {
+      const { name, namespace } = metadataOf(change.manifest);
+      const spec = { template: { spec: sample['spec'] } };
+      return isDaemon(change) && change.kept === 0
+        ? { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name, namespace }, spec }
+        : [];
+    });
+    const cluster = convert(
+      { ...recordAt(this.#list), items: [...staying, ...daemonSets, ...added.flat()] },
+      isDraft,
+    );
+    if (!cluster) return undefined;
+    const pending = this.#pendingIn(cluster.snapshot);
+    const lost = this.#planned.find((_, i) => podsIn(pending[i]) < added[i].length);
+    if (lost) throw new ReadError(`cannot tell whether ${lost.change.key} fits: ${whyLost(lost, cluster)}`);
+    const daemons = new Set(pending.filter((_, i) => isDaemon(this.#planned[i].change)).flat());
+    const workloads = cluster.snapshot.workloads.flatMap((one) =>
+      daemons.has(one) ? onEveryNode(one, cluster.snapshot) : one,
+    );
+    return { ...cluster, snapshot: { ...cluster.snapshot, workloads } };
+  }
+
+  /** The workloads of the added pods, by change. */
+  #pendingIn({ workloads }: Snapshot): Workload[][] {
+    const owners = new Set(this.#planned.map(({ owner }) => owner));
+    const byOwner = Map.groupBy(
+      workloads.filter(({ pending }) => pending),
+      ({ namespace, name }) =>
+        [name, name.replace(/(\.pending)?(\.\d+)?(\.on\..*)?$/, '')]
+          .map((each) => `${namespace}/${each}`)
+          .find((key) => owners.has(key)),
+    );
+    return this.#planned.map(({ owner }) => byOwner.get(owner) ?? []);
+  }
+
+  /** What keeps the pods from starting on any node. An object counts as missing only if the dump has others of its kind. */
+  #obstacles({ change, added, shared }: Planned): Refusal[] {
+    if (added.length === 0) return [];
+    const missing = this.#missing(change).filter(({ kind }) =>
+      this.#objects.items.some((item) => item['kind'] === kind),
+    );
+    return [
+      ...missing.map(({ what }) => ({ change, pods: added.length, message: `${what} does not exist` })),
+      ...shared.map(({ claim, isExclusive }) => ({
+        change,
+        pods: isExclusive ? Math.max(1, added.length - 1) : 0,
+        message: isExclusive
+          ? `only one pod at a time can use the claim ${claim}`
+          : `its pods start only if the scheduler puts all users of the ReadWriteOnce claim ${claim} on one node`,
+      })),
+    ];
+  }
+
+  #missing(change: Change): { kind: string; what: string }[] {
+    const priority = recordAt(change.template, 'spec')['priorityClassName'];
+    const classes = priority && !String(priority).startsWith('system-') ? [priority] : [];
+    return [
+      ...claimsOf(change)
+        .filter((claim) => !this.#objects.named('PersistentVolumeClaim', claim, namespaceOf(change.manifest)))
+        .map((claim) => ({ kind: 'PersistentVolumeClaim', what: `the claim ${claim}` })),
+      ...classes
+        .filter((name) => !this.#objects.named('PriorityClass', name))
+        .map((name) => ({ kind: 'PriorityClass', what: `the PriorityClass ${name}` })),
+    ];
+  }
+
+  #notes({ change, added }: Planned, stall: Stall | undefined, { nodes, alternatives }: Snapshot): string[] {
+    const { key, manifest, template, replicas, kept, pods } = change;
+    const isNew = pods.length === 0 && !this.#objects.today(key);
+    const twin =
+      isNew &&
+      this.#objects.items.find(
+        (item) =>
+          item['kind'] === manifest['kind'] && metadataOf(item)['name'] === metadataOf(manifest)['name'],
+      );
+    const size = isDaemon(change) ? 'a pod on each node' : counted(replicas, 'pods');
+    const news = `is new: ${size}${twin ? `. It does not replace ${keyOf(twin)}, which is in another namespace` : ''}`;
+    const changed =
+      added.length === 0 && kept > 0
+        ? 'needs no more room'
+        : `replaces ${counted(pods.filter(isBound).length, 'pods')} by ${size}`;
+    const sidecars = this.#admission.sidecarsOf(change).map(({ container }) => container['name']);
+    const tolerated = recordsIn(recordAt(template, 'spec')['tolerations']).map(
+      (toleration) => toleration['key'],
+    );
+    const taints = [...nodes, ...(alternatives?.offers ?? []).map(({ pool }) => pool)].flatMap(
+      (node) => node.taints ?? [],
+    );
+    const device = devicesOf(change).find(
+      (name) => !tolerated.includes(name) && taints.some((taint) => taint.key === name),
+    );
+    return [
+      `${key} ${isNew ? news : changed}${sidecars.length > 0 ? `, with the injected ${sidecars.join(', ')}` : ''}.`,
+      stall &&
+        `${key}: its rollout stalls, because ${counted(stall.pods, 'new pods')} must run beside ${counted(stall.old.length, 'old pods')}. Only those are counted.`,
+      device &&
+        `${key} does not tolerate the taint ${device}. The answer assumes that the admission plugin ExtendedResourceToleration adds that.`,
+      ...this.#missing(change).map(
+        ({ what }) => `${key} needs ${what}, which is in neither the dump nor the manifests.`,
+      ),
+    ].filter((note) => typeof note === 'string');
   }
 }
 
-/** A request defaults to its limit. */
-function requestsOf(container: JsonRecord): JsonRecord {
-  return { ...recordAt(container, 'resources', 'limits'), ...recordAt(container, 'resources', 'requests') };
+function podsIn(workloads: readonly Workload[]): number {
+  return workloads.reduce((sum, { pending = 0 }) => sum + pending, 0);
 }
 
-/** The parts of a pod template that decide where it fits, as text. */
-function placementOf(template: JsonRecord | undefined): string {
-  const spec = recordAt(template, 'spec');
-  const containers = [...recordsIn(spec['initContainers']), ...recordsIn(spec['containers'])].map(
-    (container) => [
-      Object.entries(requestsOf(container))
-        .map(([key, amount]) => `${key} ${parseQuantity(String(amount))}`)
-        .sort(),
-      recordsIn(container['ports']).flatMap(({ hostPort }) => hostPort ?? []),
-    ],
+function whyLost({ added, sample, shared }: Planned, { warnings }: ClusterSnapshot): string {
+  const unknown = warnings.find(
+    ({ code, message }) => code === 'unknown-field' && message.includes(nameOf(added[0])),
   );
-  const fields = ['nodeSelector', 'affinity', 'tolerations', 'topologySpreadConstraints', 'resources'];
-  const given = fields.map((field) => (Object.keys(spec[field] ?? {}).length > 0 ? spec[field] : null));
-  return JSON.stringify([containers, given], (_, value) =>
-    isRecord(value) ? Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)) : value,
-  );
+  const {
+    nodeName,
+    schedulerName = 'default-scheduler',
+    resourceClaims,
+    schedulingGates,
+  } = recordAt(sample, 'spec');
+  const [field] =
+    Object.entries({
+      nodeName,
+      schedulerName: schedulerName !== 'default-scheduler',
+      resourceClaims,
+      schedulingGates,
+    }).find(([, isSet]) => isSet) ?? [];
+  if (unknown) return `its pods have the unknown field ${unknown.subject}`;
+  if (field) return `its pods set ${field}, which Restow does not model`;
+  if (shared.length > 0) return `several pods use the single-node claim ${shared[0].claim}`;
+  return 'its pods have a rule that Restow does not model, such as a port that a DaemonSet holds or a single-node volume in use';
+}
+
+function rowOf(
+  { change, pod, count }: Addition,
+  refusals: readonly Refusal[],
+): WhatIfFacts['workloads'][number] {
+  const running = change.pods.filter(isBound);
+  const side = (pods: number, one: JsonRecord | undefined) => ({
+    pods,
+    requests: Object.fromEntries(
+      Array.from(one ? amountsOf(one).requests : [], ([name, nanos]) => [
+        name,
+        formatUnits(name, unitsOf(name, nanos)),
+      ]),
+    ),
+  });
+  return {
+    workload: change.key,
+    before: side(running.length, running[0]),
+    after: side(count + (change.kept > 0 ? running.length : 0), pod),
+    refused: Math.max(0, ...refusals.filter((one) => one.change === change).map(({ pods }) => pods)),
+  };
 }
 
 function onEveryNode(daemon: Workload, { nodes }: Snapshot): Workload[] {

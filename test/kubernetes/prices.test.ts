@@ -94,3 +94,10 @@ test.each([
 ])('a node labelled %j is in %s', (labels, location) => {
   expect(converted(list(node('n1', {}, { labels }))).snapshot.nodes[0]?.location).toBe(location);
 });
+
+test('a row for another capacity type is named', () => {
+  const answer = converted(list(node('n1', {}, { labels: LABELS })), {
+    prices: [row('1', { capacityType: 'reserved' })],
+  });
+  expect(warningsOf(answer, 'no-price')[0]).toContain('its row has capacityType "reserved", not "on-demand"');
+});

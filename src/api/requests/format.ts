@@ -21,6 +21,10 @@ export const TEXT_FIELDS = {
     .max(63)
     .optional()
     .describe('For `add`: the namespace of manifests that state none.'),
+  acceptUncounted: z
+    .boolean()
+    .optional()
+    .describe('For `add`: answer for the rest if some resource may start pods that cannot be counted.'),
 };
 
 export const WITH_SCORES = {

@@ -12,7 +12,7 @@ import { prepareDump } from '../../planning/input.ts';
 import type { Settings } from '../../planning/prepare.ts';
 import { type Permissions, withPermissions } from '../../planning/solve-request.ts';
 import { withTrafficPrices } from '../../planning/traffic-prices.ts';
-import { readManifests } from '../../planning/what-if.ts';
+import { readManifests } from '../../planning/what-if/manifests.ts';
 import { parsePrices } from '../../prices/parse.ts';
 import { invalid, validate } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
@@ -31,12 +31,12 @@ const readNetwork = fieldsOf(
  */
 export async function prepareRequest(
   objects: ObjectSet,
-  { catalog, spot, arm, rightSize, unpin, add, addNamespace, network, ...rest }: JsonRecord,
+  { catalog, spot, arm, rightSize, unpin, add, addNamespace, acceptUncounted, network, ...rest }: JsonRecord,
   options: Options,
   notices: readonly string[],
 ): Promise<{ request: PlanRequest; permissions: Permissions }> {
   const isDump = objects.size > 0 || 'objects' in rest;
-  const manifests = await manifestsOf(add, addNamespace, isDump);
+  const manifests = await manifestsOf(add, addNamespace, acceptUncounted === true, isDump);
   const opens = catalog ?? (manifests && true);
   const permissions = { spot, arm, rightSize, unpin, catalog: opens && true } as Permissions;
   const request = isDump
@@ -63,10 +63,12 @@ export async function prepareRequest(
 async function manifestsOf(
   add: unknown,
   namespace: unknown,
+  acceptUncounted: boolean,
   isDump: boolean,
 ): Promise<Settings['manifests']> {
   if (namespace !== undefined && add === undefined)
     throw invalid('expected the name of a namespace, together with "add"', '/addNamespace');
+  if (acceptUncounted && add === undefined) throw invalid('needs "add"', '/acceptUncounted');
   if (add === undefined) return undefined;
   const texts = [add].flat();
   if (!texts.every((text) => typeof text === 'string'))
@@ -75,7 +77,7 @@ async function manifestsOf(
   const read = await Promise.all(texts.map((text) => readManifests([text]))).catch((error) => {
     throw error instanceof ReadError ? invalid(error.message, '/add') : error;
   });
-  return { objects: read.flat(), namespace: namespace as string | undefined };
+  return { objects: read.flat(), namespace: namespace as string | undefined, acceptUncounted };
 }
 
 function fromDump(

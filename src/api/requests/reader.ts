@@ -81,7 +81,7 @@ export function requestReader<
       Object.fromEntries(Object.entries(fields).filter(([name]) => keep(name)));
     const own = pick((name) => name in ownFields);
     const ignored = isState ? ['add', 'rightSize'].filter((name) => fields[name]) : [];
-    const dropped = ignored.includes('add') ? [...ignored, 'addNamespace'] : ignored;
+    const dropped = ignored.includes('add') ? [...ignored, 'addNamespace', 'acceptUncounted'] : ignored;
     const settings = pick((name) => !(name in ownFields) && !dropped.includes(name));
     const prepared = await prepareRequest(objects, settings, options, notices);
     const request = route.validate

@@ -125,7 +125,10 @@ function allOffers(
     loads,
     gpuNodes: workers.filter(({ capacity }) => capacity.get(GPU)),
     diskKinds: diskKindsInUse(source, workers),
-    resources: new Set(snapshot.nodes.flatMap(({ allocatable }) => Object.keys(allocatable))),
+    resources: new Set([
+      ...snapshot.nodes.flatMap(({ allocatable }) => Object.keys(allocatable)),
+      ...snapshot.workloads.flatMap(({ pending, requests }) => (pending ? Object.keys(requests) : [])),
+    ]),
     total: workers.reduce((sum, { capacity }) => plus(sum, capacity), NO_AMOUNTS),
     labelKeys: [
       ...GROUP_LABELS,

@@ -18,7 +18,16 @@ import { describeRequirement, Exclusions } from './exclusions.ts';
 import { GPU, type InstanceType, isCurrent } from './instance-types.ts';
 import { fittingCount, type Offer } from './limits.ts';
 import type { OfferPrices } from './offer-prices.ts';
-import { type Candidate, type Load, type Loads, nodesFor, shortlist } from './shortlist.ts';
+import {
+  type Candidate,
+  type Load,
+  type Loads,
+  nodesFor,
+  nodesForPending,
+  type PendingLoad,
+  shortlist,
+  typesForPending,
+} from './shortlist.ts';
 import { decisiveKeys, type NewLabels, type Site, typeLabels, verdict, verdictOfTerms } from './sites.ts';
 import type { NodeTemplate } from './templates.ts';
 import { UNKNOWN } from './type-labels.ts';
@@ -79,6 +88,8 @@ export class GroupOffers {
   readonly #usesSpot: boolean;
   readonly #families: ReadonlySet<string>;
   readonly #decisiveKeys: readonly string[];
+  /** The pending pods that tolerate the group's taints. */
+  readonly #pending: readonly PendingLoad[];
   readonly #labelsOf = memoized((type: InstanceType) =>
     typeLabels(type, this.#template, this.#context.gpuNodes),
   );
@@ -94,6 +105,9 @@ export class GroupOffers {
     this.#usesSpot =
       context.request.spot || template.members.some(({ capacityType }) => capacityType === 'spot');
     this.#families = new Set(this.#peers.map(({ instanceType = '' }) => familyOf(instanceType)));
+    this.#pending = context.loads.pending.filter(
+      ({ tolerations }) => !untolerated(template.taints, tolerations),
+    );
     this.#decisiveKeys = [
       ...template.requirements.map(({ key }) => key),
       ...decisiveKeys(context.snapshot, template),
@@ -136,11 +150,12 @@ export class GroupOffers {
       loadsOn(peers),
       loadsOn(peers.filter((node) => locationOf(node) === site.location)),
     ];
-    const selectors = [...new Set(all.flatMap((load) => [...load.selectors]))];
+    const selectors = [...new Set([...all, ...this.#pending].flatMap((load) => [...load.selectors]))];
+    const optionOf = memoized((type: InstanceType) => this.#option(type, site, selectors));
+    const optionsOf = (some: readonly InstanceType[]): Option[] =>
+      some.flatMap((type) => optionOf(type) ?? []);
     const pick = (some: readonly InstanceType[]): Option[] => {
-      const options = some
-        .map((type) => this.#option(type, site, selectors))
-        .filter((option) => option !== undefined);
+      const options = optionsOf(some);
       if (typesPerSite === undefined) return options;
       const best = shortlist(
         options,
@@ -154,7 +169,11 @@ export class GroupOffers {
     const preferred = pick(wanted.filter(isPreferred));
     const options = preferred.length > 0 ? preferred : pick(wanted.filter((type) => !isPreferred(type)));
     const spreads = isSpot && (request.spot || typesPerSite !== undefined) && options.length >= SPOT_TYPES;
-    return options.flatMap((option, i) => {
+    const forPending =
+      this.#pending.length > 0
+        ? typesForPending(optionsOf([...wanted, ...this.#gpuTypes(site)].filter(isPreferred)), this.#pending)
+        : [];
+    return [...new Set([...options, ...forPending])].flatMap((option, i) => {
       const { capacity } = option.type;
       const needed = nodesFor(all, option);
       // A shortlisted type needs no more nodes than its zone's share of the load, with room for spread and reserve.
@@ -167,9 +186,28 @@ export class GroupOffers {
         ? Math.ceil((Math.max(1, Math.floor(needed / SPOT_TYPES)) - turn) / zones.length)
         : Infinity;
       const enough = Math.max(enoughFor(total, capacity), typesPerSite === undefined ? 0 : local.length);
-      const count = fittingCount(Math.min(enough, useful, share), capacity, this.#template.headroom);
+      const ofRunning = i < options.length ? Math.min(enough, useful, share) : 0;
+      const ofPending = this.#pending
+        .map((load) => nodesForPending(load, option))
+        .reduce((sum, nodes) => (nodes < Infinity ? sum + nodes : sum), 0);
+      const count = fittingCount(
+        Math.min(LIMITS.nodes, Math.max(0, ofRunning) + ofPending),
+        capacity,
+        this.#template.headroom,
+      );
       return count > 0 ? this.#offer(option, site, count) : [];
     });
+  }
+
+  /** Pending pods that request GPUs need no `--offer gpu` from a group that has GPUs, or from a NodePool. */
+  #gpuTypes(site: Site): InstanceType[] {
+    const { types, loads, request } = this.#context;
+    const { isKarpenter, members } = this.#template;
+    const isRequested = this.#pending.some(({ largest }) => largest[loads.resources.indexOf(GPU)] > 0);
+    const hasGpus = isKarpenter || members.some(({ capacity }) => capacity.get(GPU));
+    if (!isRequested || !hasGpus || request.gpu || (site.capacityType === 'spot' && !this.#usesSpot))
+      return [];
+    return types.filter(({ kind, arch }) => kind === 'gpu' && arch === site.arch);
   }
 
   #isReserved({ name }: InstanceType): boolean {

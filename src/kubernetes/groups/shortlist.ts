@@ -1,8 +1,9 @@
 /** Picks the few instance types of a long list that are worth offering, so that a solve stays quick. */
 import { resourceUnits } from '../../model/quantity.ts';
 import { countsOf } from '../../model/replicas/placement.ts';
-import type { NodeSelectorRequirement } from '../../model/scheduling/node-scheduling.ts';
+import type { NodeSelectorRequirement, Toleration } from '../../model/scheduling/node-scheduling.ts';
 import { requiredTerms } from '../../model/scheduling/node-selection.ts';
+import { podDemands } from '../../model/scheduling/pod-selection.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { labelTerms } from './sites.ts';
 
@@ -15,11 +16,20 @@ export interface Load {
   readonly selectors: Set<number>;
 }
 
+/** The pending pods of one workload. */
+export interface PendingLoad extends Load {
+  readonly pods: number;
+  /** Whether its rules may give each pod a node of its own. */
+  readonly isApart: boolean;
+  readonly tolerations: readonly Toleration[];
+}
+
 export interface Loads {
   readonly resources: readonly string[];
   /** The distinct ways in which workloads select nodes. */
   readonly selectors: readonly (readonly (readonly NodeSelectorRequirement[])[])[];
   readonly byNode: ReadonlyMap<string, Load>;
+  readonly pending: readonly PendingLoad[];
 }
 
 export interface Candidate {
@@ -31,12 +41,13 @@ export interface Candidate {
 }
 
 export function loadsOf({ workloads }: Snapshot): Loads {
-  const movable = workloads.filter(({ movable }) => movable !== false);
+  const movable = workloads.filter(({ movable, pending }) => movable !== false || pending);
   const resources = [
     ...new Set(['cpu', 'memory', 'pods', ...movable.flatMap(({ requests }) => Object.keys(requests))]),
   ];
   const selectors = new Map<string, { index: number; terms: NodeSelectorRequirement[][] }>();
   const byNode = new Map<string, Load>();
+  const pending: PendingLoad[] = [];
   for (const workload of movable) {
     const requests = resources.map((name) =>
       Number(resourceUnits(name, name === 'pods' ? 1 : (workload.requests[name] ?? 0))),
@@ -45,7 +56,23 @@ export function loadsOf({ workloads }: Snapshot): Loads {
     const key = JSON.stringify(terms);
     const selector = selectors.get(key) ?? { index: selectors.size, terms };
     selectors.set(key, selector);
-    for (const [node, count] of countsOf(workload)) {
+    const { pending: pods = 0, tolerations = [], hostPorts = [], topologySpreadConstraints = [] } = workload;
+    // The pod of a DaemonSet names its node.
+    if (pods > 0 && !requiredTerms(workload)?.some(({ matchFields }) => matchFields?.length)) {
+      const isApart =
+        hostPorts.length + topologySpreadConstraints.length + podDemands(workload).antiAffinityTerms.length >
+        0;
+      const total = requests.map((amount) => pods * amount);
+      pending.push({
+        total,
+        largest: requests,
+        selectors: new Set([selector.index]),
+        pods,
+        isApart,
+        tolerations,
+      });
+    }
+    for (const [node, count] of workload.movable === false ? [] : countsOf(workload)) {
       const load = byNode.get(node) ?? {
         total: resources.map(() => 0),
         largest: resources.map(() => 0),
@@ -59,7 +86,7 @@ export function loadsOf({ workloads }: Snapshot): Loads {
       }
     }
   }
-  return { resources, selectors: Array.from(selectors.values(), ({ terms }) => terms), byNode };
+  return { resources, selectors: Array.from(selectors.values(), ({ terms }) => terms), byNode, pending };
 }
 
 function merged(loads: readonly Load[]): Load {
@@ -89,6 +116,42 @@ function costOn(load: Load, { price, room, refused }: Candidate): number {
       nodes = Math.max(nodes, Math.ceil(load.total[r] / (size - load.largest[r] / 2)));
   }
   return refused.size > 0 && !refused.isDisjointFrom(load.selectors) ? Infinity : nodes * price;
+}
+
+/** The nodes of one type that pending pods fill; infinite if one pod does not fit. */
+export function nodesForPending(load: PendingLoad, { room, refused }: Candidate): number {
+  const fitting = Math.min(
+    ...room.map((size, r) => (load.largest[r] > 0 ? Math.floor(size / load.largest[r]) : Infinity)),
+  );
+  if (fitting === 0 || !refused.isDisjointFrom(load.selectors)) return Infinity;
+  return load.isApart ? load.pods : Math.ceil(load.pods / fitting);
+}
+
+/** The pending workloads of different sizes for which types are picked one by one. */
+const MOST_PENDING = 12;
+
+/** The cheapest type for one pod and for all pods of each pending workload, and for all workloads together. */
+export function typesForPending<T extends Candidate>(
+  candidates: readonly T[],
+  loads: readonly PendingLoad[],
+): T[] {
+  const cheapest = (cost: (candidate: T) => number): T[] => {
+    const costs = candidates.map(cost);
+    const least = Math.min(...costs.filter(Number.isFinite));
+    return Number.isFinite(least) ? [candidates[costs.indexOf(least)]] : [];
+  };
+  const distinct = [
+    ...new Map(loads.map((load) => [`${load.largest} ${[...load.selectors]}`, load])).values(),
+  ];
+  const picked: T[] = [];
+  for (const [i, load] of distinct.sort((a, b) => b.total[0] - a.total[0]).entries()) {
+    if (i >= MOST_PENDING && picked.some((one) => nodesForPending(load, one) < Infinity)) continue;
+    for (const some of [load, { ...load, pods: 1 }])
+      picked.push(...cheapest((candidate) => nodesForPending(some, candidate) * candidate.price));
+  }
+  return loads.length > 1
+    ? [...picked, ...cheapest((candidate) => costOn(merged(loads), candidate))]
+    : picked;
 }
 
 function dominates(a: Candidate, b: Candidate): boolean {

@@ -4,8 +4,13 @@ import { hasUnknownQuotaFields } from '../input/known-objects.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import type { Warnings } from '../warnings.ts';
 
+/** A pod as the API server has it, or would have it. */
+export interface StatedPod {
+  readonly object: Pick<ClusterPod['object'], 'claimed'>;
+}
+
 /** Whether a pod is in a scope. Undefined if that is unknown. */
-type InScope = (pod: ClusterPod) => boolean | undefined;
+type InScope = (pod: StatedPod) => boolean | undefined;
 
 /**
  * Tests whether a pod is in all scopes of a quota (pkg/quota/v1/evaluator/core/pods.go, podMatchesScopeFunc). The
@@ -53,7 +58,7 @@ function scopeOf(name: string | undefined, operator: string | undefined, values:
 
 /** Scope selectors work like label selectors, so `NotIn` selects a pod without a priority class. */
 function hasClass(
-  { object }: ClusterPod,
+  { object }: StatedPod,
   operator: string | undefined,
   values: readonly string[],
 ): boolean | undefined {
@@ -72,11 +77,11 @@ function hasClass(
   }
 }
 
-function endsByItself({ object }: ClusterPod): boolean {
+function endsByItself({ object }: StatedPod): boolean {
   return object.claimed.at('spec').at('activeDeadlineSeconds').isGiven;
 }
 
-function isBestEffort({ object }: ClusterPod): boolean | undefined {
+function isBestEffort({ object }: StatedPod): boolean | undefined {
   const qosClass = object.claimed.at('status').at('qosClass').text();
   return qosClass === undefined ? undefined : qosClass === 'BestEffort';
 }

@@ -3,7 +3,7 @@ import { minBigint } from '../../model/decimal.ts';
 import { formatUnits, unitsOf } from '../../model/quantity.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import { isOnLimits, type Quota, quotaResource } from '../../model/scheduling/namespace-rules.ts';
-import { NO_AMOUNTS, ONE, readAmounts } from '../input/amounts.ts';
+import { type Amounts, NO_AMOUNTS, ONE, readAmounts } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
 import type { Known } from '../input/kinds.ts';
 import type { SincePodSpec } from '../input/known-fields.ts';
@@ -13,7 +13,7 @@ import { limitsOf } from '../pods/container-requests.ts';
 import type { PlacedPod } from '../pods/placed-pod.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import type { Warnings } from '../warnings.ts';
-import { inScopesOf } from './quota-scopes.ts';
+import { inScopesOf, type StatedPod } from './quota-scopes.ts';
 
 /** Quota keys for objects other than pods. */
 const OTHER_OBJECTS = [
@@ -74,6 +74,16 @@ export function readQuotas(
   return { quotas: quotas.filter(mayMove), reasons };
 }
 
+/** The keys of a quota that limit pods, sorted. */
+export function podKeysOf(hard: Amounts): string[] {
+  return [...hard.keys()].filter((key) => !OTHER_OBJECTS.some((pattern) => pattern.test(key))).sort(byName);
+}
+
+/** Whether a quota with this key refuses a pod for not stating the amount. */
+export function isMissing(pod: StatedPod, key: string): boolean {
+  return REQUIRING_KEYS.has(key) && !isNamed(pod, key);
+}
+
 function stricterLimit(specified: bigint, enforced = specified): bigint {
   return minBigint(specified, enforced);
 }
@@ -92,12 +102,8 @@ function readQuota(
   const about = pods.filter((pod) => inScopes(pod) !== false);
   const isWhole = pods.every((pod) => inScopes(pod) === true);
   const stated: { hard: Quota['hard']; used: Quota['hard'] } = { hard: {}, used: {} };
-  const keys = [...hard.keys()]
-    .filter((key) => !OTHER_OBJECTS.some((pattern) => pattern.test(key)))
-    .sort(byName);
-  const kept = new Set(
-    about.filter((pod) => keys.some((key) => REQUIRING_KEYS.has(key) && !isNamed(pod, key))),
-  );
+  const keys = podKeysOf(hard);
+  const kept = new Set(about.filter((pod) => keys.some((key) => isMissing(pod, key))));
   for (const key of keys) {
     const most = stricterLimit(hard.get(key) as bigint, inForce.get(key));
     const resource = quotaResource(key);
@@ -127,7 +133,7 @@ function hasRoom(
 }
 
 /** The amount of a quota key that one replacement takes. */
-function takenBy(copy: NewAmounts | undefined, key: string): bigint {
+export function takenBy(copy: NewAmounts | undefined, key: string): bigint {
   const resource = quotaResource(key);
   if (resource === 'pods') return ONE;
   return (isOnLimits(key) ? copy?.limits : copy?.requests)?.get(resource) ?? 0n;
@@ -142,7 +148,7 @@ function growthOf(pods: readonly ClusterPod[], takes: (pod: ClusterPod) => bigin
 }
 
 /** Whether a replacement would state the amount that a quota requires. Pod-level resources count too. */
-function isNamed({ object }: ClusterPod, key: string): boolean {
+function isNamed({ object }: StatedPod, key: string): boolean {
   const resource = quotaResource(key);
   const spec = object.claimed.at('spec') as Unvalidated<PodSpec & SincePodSpec>;
   const whole = spec.at('resources');

@@ -9,6 +9,7 @@ import { WHAT_IF } from '../what-if.ts';
 import type { Next, Report } from './format.ts';
 import { roomHeadline } from './room.ts';
 import { isKarpenter } from './step-rules.ts';
+import { refusedPods } from './what-if.ts';
 import { downtimeText, percent, purposeOf, roughly, statedResources } from './wording.ts';
 
 type Figures = Pick<
@@ -22,6 +23,7 @@ type Figures = Pick<
   | 'plan'
   | 'warnings'
   | 'steps'
+  | 'room'
 >;
 
 /** Above this gap, an empty plan says more about the search than about the cluster. */
@@ -164,8 +166,17 @@ function nextForRoom({ slots, opened = [], room }: Report['plan'], isWhatIf: boo
   return deploy(`${first}${isWhatIf ? 'deploy it, and ' : ''}check that no pod stays Pending`, watch);
 }
 
-export function nextOf(report: Pick<Report, 'plan' | 'steps' | 'warnings'>, snapshot: Snapshot): Next {
+export function nextOf(
+  report: Pick<Report, 'plan' | 'steps' | 'warnings' | 'room'>,
+  snapshot: Snapshot,
+): Next {
   const { plan, warnings } = report;
+  if (refusedPods(report.room) > 0)
+    return {
+      action: 'deploy',
+      message: 'fix what refuses the pods, which the warnings name, then ask again',
+      command: 'kubectl describe quota,limits -A',
+    };
   const isWhatIf = warnings.some(({ code }) => code === WHAT_IF);
   return (plan.options.makeRoom && nextForRoom(plan, isWhatIf)) || nextForMoves(report, snapshot);
 }

@@ -1,6 +1,7 @@
 /** The public format of a report. The terminal summary, Markdown, HTML and the page are views of it. */
 
 import { z } from 'zod';
+import { WorkloadChange } from '../../model/cluster-facts.ts';
 import { Restarts } from '../../model/options/restarts.ts';
 import { Plan } from '../../model/plan.ts';
 import { RESIZE_SOURCES } from '../../model/resizes.ts';
@@ -279,6 +280,32 @@ const room = {
   monthlyChange: Amount.describe('What the plan adds to the bill.'),
 };
 
+const WorkloadCost = z
+  .strictObject({
+    ...WorkloadChange.shape,
+    monthlyCost: z.strictObject({ before: Amount.optional(), after: Amount.optional() }).meta({
+      id: 'RequestCost',
+      description:
+        "Each pod's largest share of a node, at that node's price, on the node where that is least. Absent if no priced node can hold it.",
+    }),
+  })
+  .meta({ id: 'WorkloadCost' });
+
+const added = {
+  workloads: z
+    .array(WorkloadCost)
+    .optional()
+    .describe('With manifests: one entry for each of their workloads.'),
+  dependsOnOrder: z
+    .boolean()
+    .optional()
+    .describe('True if the verdict `fits` holds only for some orders of the scheduler.'),
+  uncounted: z
+    .array(z.string())
+    .optional()
+    .describe('Manifests whose pods are left out, by `acceptUncounted`.'),
+};
+
 export const Report = z
   .strictObject({
     headline: z.string().describe('The saving, or why there is none.'),
@@ -309,7 +336,7 @@ export const Report = z
       })
       .optional(),
     room: z
-      .strictObject(room)
+      .strictObject({ ...room, ...added })
       .meta({ id: 'ReportRoom', description: 'The answer to `makeRoom`, or to added manifests.' })
       .optional(),
     roomOffer: z

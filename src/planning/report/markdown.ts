@@ -1,3 +1,4 @@
+import { readableUnits, resourceUnits } from '../../model/quantity.ts';
 import { counted } from '../../model/values/counted.ts';
 import { oneLine } from '../../network/drawing.ts';
 import type { Report, ReportNode, Step } from './format.ts';
@@ -72,6 +73,23 @@ function stepRow(
   );
 }
 
+function workloadTable({ room, currency }: Report): string {
+  const rows = (room?.workloads ?? []).map(({ workload, before, after, monthlyCost }) => {
+    const sides = [before, after];
+    const requests = (resource: string): string[] =>
+      sides.map((side) =>
+        side.pods > 0 ? readableUnits(resource, resourceUnits(resource, side.requests[resource] ?? 0)) : '–',
+      );
+    const costs = [monthlyCost.before, monthlyCost.after].map((cost) =>
+      cost ? formatAmount(cost) : 'unknown',
+    );
+    const cells = [sides.map(({ pods }) => pods), requests('cpu'), requests('memory'), costs];
+    return row(code(workload), ...cells.map(([was, is]) => (was === is ? is : `${was} → ${is}`)));
+  });
+  const head = header('Workload', 'Pods', 'CPU per pod', 'Memory per pod', `${currency} per month`);
+  return section('Workloads', rows, BUDGET.nodes, head, true);
+}
+
 export function markdownReport(report: Report): string {
   const { headline, currency, cluster, steps, blockers, next, plan, nodes, facts, caveats, reasons } = report;
   const quotesInput = new Set(report.warnings.filter(isLikelyMistake).map(({ message }) => message));
@@ -97,6 +115,7 @@ export function markdownReport(report: Report): string {
     `## ${headline}`,
     [plan.slots.length > 0 ? sentence(disruption(plan)) : 'No pod moves.', ...facts].join(' '),
     ...caveats.map((text) => `> **Note:** ${quotesInput.has(text) ? code(text) : text}`),
+    workloadTable(report),
     header('', ...Object.keys(columns)) + utilization('Cluster', cluster),
     steps.length > 1 &&
       `### What else could be saved\n\nEach step includes those above it.\n\n${header('Step', `${currency} per month`, 'Saving', 'Adds', 'Gap', 'Risk', 'Flags')}${steps

@@ -37,6 +37,7 @@ export function reportNodes(
   const removed = new Set(nodesToRemove(plan));
   const held = new Set(plan.room?.nodes.map(({ node }) => node));
   const byNode = podsByNode(snapshot, plan);
+  if (given.alternatives?.whatIf) addPlaces(byNode, snapshot, plan);
   const outcomeOf = ({ name, billedWhenEmpty }: Node, pods: ReportPod[]): ReportNode['outcome'] => {
     if (removed.has(name)) return 'removed';
     if (billedWhenEmpty !== false || pods.some(({ arrives }) => !arrives)) return 'kept';
@@ -84,6 +85,20 @@ function capacityOf({
     capacity,
     ...(capacity.gpu && { wholeGpus: !devices, isClosed: unschedulable === true || ready === false }),
   };
+}
+
+/** The pods of added manifests start after the last slot. */
+function addPlaces(
+  pods: Map<string, ReportPod[]>,
+  { nodes, workloads }: Snapshot,
+  { room, slots }: Plan,
+): void {
+  const requests = new Map(workloads.map((one) => [workloadKey(one), one.requests]));
+  const devices = new Map(nodes.map((node) => [node.name, node.devices]));
+  for (const [i, { workload, node, surge }] of (room?.places ?? []).entries()) {
+    const size = sizeOf(requests.get(workload) ?? {}, devices.get(node));
+    if (!surge) pods.get(node)?.push({ workload, name: `new-${i + 1}`, size, arrives: slots.length + 1 });
+  }
 }
 
 function podsByNode({ nodes, workloads }: Snapshot, { slots }: Plan): Map<string, ReportPod[]> {

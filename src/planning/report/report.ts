@@ -24,6 +24,7 @@ import { clusterOf, reportNodes } from './nodes.ts';
 import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
 import { gpuText, roomOf, roomOffer, roomOfferText } from './room.ts';
 import { firstStep, furtherSteps } from './steps.ts';
+import { withManifests } from './what-if.ts';
 import {
   details,
   hasEstimatedTraffic,
@@ -108,6 +109,7 @@ export function reportOn(
     ...further.map((step) => ({ ...step, ...(step.plan && groupChangesOf(step.plan, snapshot)) })),
   ];
   const resilience = resilienceReport({ request, plan }, unreserved);
+  const room = plan.options.makeRoom ? { room: withManifests(roomOf(plan), { request, plan }) } : {};
   const isTight = isPackedBlindly(snapshot, cluster);
   const saving = {
     currency: plan.cost.currency,
@@ -121,15 +123,17 @@ export function reportOn(
       Boolean(plan.opened?.length && warnings.some(({ message }) => message.startsWith(ESTIMATED_OFFERS))),
   };
   return {
-    headline: headlineOf({ ...saving, cluster, nodes, plan, warnings, steps }, [...reasons.values()]),
+    headline: headlineOf({ ...saving, ...room, cluster, nodes, plan, warnings, steps }, [
+      ...reasons.values(),
+    ]),
     ...saving,
     cluster,
     resilience,
     steps,
     ...(more && { moreMoves: more }),
-    ...(plan.options.makeRoom && { room: roomOf(plan) }),
+    ...room,
     blockers: blockersOf(snapshot, plan),
-    next: nextOf({ plan, steps, warnings }, snapshot),
+    next: nextOf({ plan, steps, warnings, ...room }, snapshot),
     nodesToRemove: nodesToRemove(plan),
     ...groupChangesOf(plan, snapshot),
     facts: factsOf(plan, resilience, more, gpuText(cluster)),

@@ -5,6 +5,7 @@ import { counted } from '../../model/values/counted.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
 import { WHAT_IF } from '../what-if.ts';
 import type { Report } from './format.ts';
+import { whatIfHeadline } from './what-if.ts';
 import { change, downtimeText, monthlyAmount, roughly, signedMoney } from './wording.ts';
 
 type Room = NonNullable<Report['room']>;
@@ -17,19 +18,29 @@ function podsIn({ room }: Plan, surge: boolean): { placed: number; left: number 
   };
 }
 
+/** A plan that makes room removes no node, so only new nodes and traffic change the bill. */
+function addedToBill(plan: Plan): bigint {
+  const { before, after, whole, traffic } = billOf(plan);
+  if (!whole || !plan.options.makeRoom) return signedMoney(after) - signedMoney(before);
+  const { objective, options } = plan;
+  const cost = objective.levels.find(({ name }) => name === 'weighted' || name === 'price');
+  const alpha = options.objective.kind === 'weighted' ? signedMoney(options.objective.alpha) : 0n;
+  const ofNodes = cost ? signedMoney(cost.value) - alpha * BigInt(objective.moves) : 0n;
+  return ofNodes + (traffic ? signedMoney(traffic.after) - signedMoney(traffic.before) : 0n);
+}
+
 /** The answer of a plan with `makeRoom`. */
 export function roomOf(plan: Plan): Room {
   const [pending, surge] = [podsIn(plan, false), podsIn(plan, true)];
   const { moves } = plan.objective;
   const fitting = plan.opened?.length ? 'with-nodes' : moves > 0 ? 'after-moves' : 'fits';
-  const { before, after } = billOf(plan);
   return {
     verdict: pending.left + surge.left > 0 ? 'does-not-fit' : fitting,
     pods: pending.placed,
     podsLeft: pending.left,
     rollouts: new Set(plan.room?.places.flatMap(({ workload, surge: is }) => (is ? workload : []))).size,
     moves,
-    monthlyChange: monthlyAmount(signedMoney(after) - signedMoney(before)),
+    monthlyChange: monthlyAmount(addedToBill(plan)),
   };
 }
 
@@ -85,8 +96,10 @@ export function roomHeadline({
   isEstimated,
   monthlySaving,
   warnings,
-}: Pick<Report, 'plan' | 'currency' | 'isEstimated' | 'monthlySaving' | 'warnings'>): string | undefined {
-  const room = roomOf(plan);
+  room = roomOf(plan),
+}: Pick<Report, 'plan' | 'currency' | 'isEstimated' | 'monthlySaving' | 'warnings' | 'room'>):
+  | string
+  | undefined {
   const { verdict, pods, podsLeft, rollouts, moves, monthlyChange } = room;
   const isForRoom = Number(monthlySaving) === 0 && moves > 0 && Boolean(plan.room?.nodes.length);
   if (plan.violations?.length || !(plan.options.makeRoom || isForRoom)) return undefined;
@@ -97,13 +110,7 @@ export function roomHeadline({
   ]
     .filter(Boolean)
     .join(', ');
-  if (warnings.some(({ code }) => code === WHAT_IF))
-    return {
-      fits: 'It fits as it is: the bill does not change',
-      'after-moves': `It fits after ${means}: the bill does not change`,
-      'with-nodes': `It fits with ${means}`,
-      'does-not-fit': `It does not fit: no room for ${podsLeft} of ${counted(pods + podsLeft, 'pods')}`,
-    }[verdict];
+  if (warnings.some(({ code }) => code === WHAT_IF)) return whatIfHeadline(room, means);
   if (pods + rollouts === 0)
     return verdict === 'fits'
       ? `Nothing to do: ${warnings.some(({ code }) => code === 'pending-elsewhere') ? 'pods wait only for another scheduler; count them with --unpin other-scheduler' : 'no pod waits for room'}`

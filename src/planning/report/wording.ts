@@ -138,6 +138,7 @@ export function status({ status, objective, binding, options, cost, violations =
     return roomStatus(
       objective.levels,
       binding.map((option) => LIMITS[option] ?? option),
+      options.openable?.length ?? 0,
     );
   const proof =
     status === 'optimal' || !open
@@ -152,7 +153,8 @@ export function status({ status, objective, binding, options, cost, violations =
   return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and movable pods${price}${limits && `; limited by ${limits}`}`;
 }
 
-function roomStatus(levels: Plan['objective']['levels'], limits: readonly string[]): string {
+/** @param offers the number of pools, each an instance type in a zone */
+function roomStatus(levels: Plan['objective']['levels'], limits: readonly string[], offers: number): string {
   const { name, value, bound, gap = '0' } = levels.find((level) => Number(level.gap) > 0) ?? {};
   const open =
     name === 'unmet'
@@ -163,7 +165,8 @@ function roomStatus(levels: Plan['objective']['levels'], limits: readonly string
           : 'fewer moves are not ruled out'
         : `the cost of new nodes and moves is within ${percent(gap)} of the least`;
   const proof = name ? open : 'proved that no plan fits more pods, or as many at less cost';
-  return `checked; ${proof}${limits.length > 0 ? `; limited by ${limits.join(', ')}` : ''}`;
+  const among = `among the existing nodes${offers > 0 ? ` and ${counted(offers, 'offered types')}` : ''}`;
+  return `checked; ${proof}, ${among}${limits.length > 0 ? `; limited by ${limits.join(', ')}` : ''}`;
 }
 
 /** Figures of a plan beside its cost, each with a label. */

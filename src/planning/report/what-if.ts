@@ -1,0 +1,79 @@
+/** What a report says about added manifests. */
+import type { WhatIfFacts } from '../../model/cluster-facts.ts';
+import { maxBigint, minBigint, money } from '../../model/decimal.ts';
+import { resourceUnits } from '../../model/quantity.ts';
+import type { Node } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
+import type { Solved } from '../solve-request.ts';
+import type { Report } from './format.ts';
+import { monthlyAmount, someOf } from './wording.ts';
+
+type Room = NonNullable<Report['room']>;
+type Size = WhatIfFacts['workloads'][number]['before'];
+
+/** Adds what the plan cannot know: refused pods, the order of the scheduler, and the cost of each workload. */
+export function withManifests(room: Room, { request: { snapshot }, plan }: Solved): Room {
+  const { whatIf } = snapshot.alternatives ?? {};
+  if (!whatIf) return room;
+  const opened = new Set(plan.opened?.map(({ node }) => node.replace(/-new-\d+$/, '')));
+  const bought = (plan.options.openable ?? []).filter(({ name }) => opened.has(name));
+  const costOf = (size: Size): string | undefined =>
+    monthlyCost(size, snapshot.nodes) ?? monthlyCost(size, bought);
+  const workloads = whatIf.workloads.map((one) => {
+    const [before, after] = [costOf(one.before), costOf(one.after)];
+    return { ...one, monthlyCost: { ...(before && { before }), ...(after && { after }) } };
+  });
+  const refused = refusedPods({ workloads });
+  const podsLeft = Math.max(room.podsLeft, refused);
+  const verdict = refused > 0 ? 'does-not-fit' : room.verdict;
+  return {
+    ...{ ...room, verdict, podsLeft, pods: Math.max(0, room.pods + room.podsLeft - podsLeft), workloads },
+    ...(verdict === 'fits' && whatIf.dependsOnOrder && { dependsOnOrder: true }),
+    ...(whatIf.uncounted.length > 0 && { uncounted: whatIf.uncounted }),
+  };
+}
+
+export function refusedPods(room: Pick<Room, 'workloads'> | undefined): number {
+  return (room?.workloads ?? []).reduce((sum, { refused }) => sum + refused, 0);
+}
+
+function monthlyCost(
+  { pods, requests }: Size,
+  nodes: readonly Pick<Node, 'allocatable' | 'pricePerHour'>[],
+): string | undefined {
+  if (pods === 0) return '0';
+  const amounts = Object.entries(requests).map(([name, amount]) => ({
+    name,
+    units: resourceUnits(name, amount),
+  }));
+  const costs = nodes.flatMap(({ allocatable, pricePerHour }) => {
+    const parts = amounts
+      .filter(({ name, units }) => units > 0n && name !== 'pods')
+      .map(({ name, units }) => [
+        units,
+        resourceUnits(name, Object.hasOwn(allocatable, name) ? allocatable[name] : 0),
+      ]);
+    if (pricePerHour === undefined || parts.some(([units, all]) => units > all)) return [];
+    return parts.reduce(
+      (most, [units, all]) => maxBigint(most, (BigInt(pods) * money(pricePerHour) * units) / all),
+      0n,
+    );
+  });
+  return costs.length > 0 ? monthlyAmount(costs.reduce((a, b) => minBigint(a, b))) : undefined;
+}
+
+/** @param means the moves and new nodes of the plan */
+export function whatIfHeadline(room: Room, means: string): string {
+  const { verdict, pods, podsLeft, dependsOnOrder, uncounted = [] } = room;
+  const refused = refusedPods(room);
+  const all = counted(pods + podsLeft, 'pods');
+  const text = {
+    fits: `It fits as it is${dependsOnOrder ? ", but that depends on the scheduler's order" : ''}: the bill does not change`,
+    'after-moves': `It fits after ${means}: the bill does not change`,
+    'with-nodes': `It fits with ${means}`,
+    'does-not-fit': `It does not fit: ${refused > 0 ? `the cluster would refuse ${refused}` : `no room for ${podsLeft}`} of ${all}`,
+  }[verdict];
+  // Views print a headline as it is, so a name keeps only the characters that Kubernetes allows.
+  const names = uncounted.map((name) => name.replaceAll(/[^a-z\d ./-]/gi, '?'));
+  return names.length > 0 ? `${text}; not counted: ${someOf(names, 120)}` : text;
+}
