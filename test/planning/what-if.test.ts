@@ -226,6 +226,13 @@ describe('a rollout', () => {
     },
   );
 
+  test('starts with a new annotation, but not without one', async () => {
+    const same = manifest('web', 2, { containers: cores(2.5) });
+    expect(await roomOf([same], {}, tight)).toMatchObject({ verdict: 'fits', pods: 0 });
+    Object.assign(same.spec.template.metadata, { annotations: { 'checksum/config': 'b' } });
+    expect(await roomOf([same], {}, tight)).toMatchObject({ verdict: 'does-not-fit' });
+  });
+
   test('stalls on its own anti-affinity', async () => {
     const spec = { containers: cores(0.5), affinity: { podAntiAffinity: apart('web') } };
     const verdictOf = async (more: object) =>

@@ -60,7 +60,7 @@ export function changesOf(manifest: JsonRecord, objects: Objects): Change[] | un
     return operated?.map((each) => operatedChange(manifest, each, operated.length, objects));
   const pods = objects.podsOf(key).filter(isLive);
   const replicas = replicasOf(manifest, objects);
-  const isSame = oldTemplate !== undefined && revisionOf(oldTemplate) === revisionOf(template);
+  const isSame = oldTemplate !== undefined && isSameRevision(oldTemplate, template);
   const running = pods.filter(isBound).length;
   const kept =
     isSame && (manifest['kind'] === 'DaemonSet' || running <= replicas) ? Math.min(running, replicas) : 0;
@@ -161,6 +161,14 @@ function amountsOf(container: JsonRecord): string {
     .join(';');
 }
 
+/** Annotations that only the cluster has, such as that of `kubectl rollout restart`, survive a deployment. */
+function isSameRevision(old: JsonRecord, template: JsonRecord): boolean {
+  const [before, after] = [old, template].map((one) => recordAt(one, 'metadata', 'annotations'));
+  return (
+    revisionOf(old) === revisionOf(template) && Object.keys(after).every((key) => after[key] === before[key])
+  );
+}
+
 /** The parts of a pod template that a dump keeps and the API server leaves alone, as text. A change starts a rollout. */
 function revisionOf(template: JsonRecord): string {
   const spec = recordAt(template, 'spec');
@@ -178,12 +186,7 @@ function revisionOf(template: JsonRecord): string {
     'priorityClassName',
   ];
   const given = fields.map((field) => (Object.keys(spec[field] ?? {}).length > 0 ? spec[field] : null));
-  // `kubectl rollout restart` adds an annotation that no manifest has.
-  const annotations = Object.entries(recordAt(template, 'metadata', 'annotations')).filter(
-    ([key]) => !key.startsWith('kubectl.'),
-  );
-  const metadata = [recordAt(template, 'metadata', 'labels'), Object.fromEntries(annotations)];
-  return JSON.stringify([containers, given, metadata], (_, value) =>
+  return JSON.stringify([containers, given, recordAt(template, 'metadata', 'labels')], (_, value) =>
     isRecord(value) ? Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)) : value,
   );
 }

@@ -69,7 +69,11 @@ export class Objects {
     const after = new Map([...this.#today, ...deployed]);
     this.#byKind = Map.groupBy(after.values(), (item) => item['kind']);
     for (const pod of this.items.filter(({ kind }) => kind === 'Pod'))
-      for (const key of this.lineOf(pod)) this.#podsOf.set(key, [...this.podsOf(key), pod]);
+      for (const key of this.lineOf(pod)) {
+        const pods = this.podsOf(key);
+        pods.push(pod);
+        this.#podsOf.set(key, pods);
+      }
   }
 
   /** The object of the dump that has this key. */
