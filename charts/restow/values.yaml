@@ -61,6 +61,7 @@ agent:
       # The agent holds while a larger share of the nodes is not Ready.
       maxUnreadyNodes: 20%
       # replicated: restart one pod at a time of a StatefulSet that has several replicas and a disruption budget.
+      # evictable: also if it has scratch data beside a claim, which is lost, and the pods of an operator.
       restarts: none
       # Restart any pod that cannot run twice, even a workload's only one.
       allowRecreate: false

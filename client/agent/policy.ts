@@ -1,4 +1,4 @@
-import { forbiddenRestarts, type RestartOptions } from '../../src/model/options/restarts.ts';
+import { forbiddenRestarts, permitsRestarts, type RestartOptions } from '../../src/model/options/restarts.ts';
 import type { Move } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
@@ -9,7 +9,7 @@ import type { Unsupported } from '../execute/plan/capabilities.ts';
 export interface Policy {
   /** The namespaces whose pods may move; `*` for all. */
   readonly namespaces: readonly string[];
-  /** `replicated`: one replica at a time may restart where the owner allows evictions. */
+  /** Which workloads may restart one replica at a time, as in the option of that name. */
   readonly restarts?: RestartOptions['restarts'];
   /** Whether replicas may be down while they move. */
   readonly allowRecreate?: boolean | undefined;
@@ -43,7 +43,7 @@ export function objections(
   return [
     ...(foreign.size > 0 ? [`policy.namespaces does not include ${[...foreign].sort().join(', ')}`] : []),
     // Under `restarts`, the checker decides which replicas may restart.
-    ...(recreated > 0 && !allowRecreate && restarts !== 'replicated'
+    ...(recreated > 0 && !allowRecreate && !permitsRestarts(restarts, 'replicated')
       ? [`${counted(recreated, 'replicas')} would have downtime (policy.allowRecreate)`]
       : []),
     ...(largest > (movesPerSlot ?? Number.POSITIVE_INFINITY)
@@ -63,7 +63,9 @@ export function withPolicy(
 ): Snapshot {
   const { namespaces, restarts, allowUnprotected = true } = policy;
   const mayNotRestart = forbiddenRestarts(snapshot, policy);
-  const notReplicated = restarts === 'replicated' ? ' without a second replica or a disruption budget' : '';
+  const notReplicated = permitsRestarts(restarts, 'replicated')
+    ? ' without a second replica or a disruption budget'
+    : '';
   const reasons = new Map(impossible.map(({ workload, reason }) => [workload, reason.slice(0, 200)]));
   for (const { workload, lacks } of (!allowUnprotected && snapshot.alternatives?.unprotected) || [])
     reasons.set(workload, `it lacks ${lacks.join(' and ')}, and policy.allowUnprotected is false`);
@@ -73,6 +75,7 @@ export function withPolicy(
     const reason =
       (isAllowed ? undefined : `policy.namespaces does not include ${namespace}`) ??
       reasons.get(workloadKey(workload)) ??
+      (permitsRestarts(restarts, workload.restarts) ? undefined : 'it needs policy.restarts: evictable') ??
       (mayNotRestart(workload)
         ? `it would restart${notReplicated}, and policy.allowRecreate is false`
         : undefined);

@@ -1,4 +1,5 @@
 /** The planning settings of an agent, within its policy. */
+import { permitsRestarts } from '../../src/model/options/restarts.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { refKey, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
@@ -28,7 +29,8 @@ export function withinPolicy(settings: Options, policy: Options, warn: (text: st
   const { allowRecreate: wanted, restarts: asked, ...others } = settings;
   const { allowRecreate: mayRecreate, restarts: mayRestart, ...limits } = policy;
   const allowRecreate = mayRecreate && wanted !== false;
-  const restarts = asked === undefined ? mayRestart : mayRecreate || mayRestart === asked ? asked : 'none';
+  const most = mayRecreate && mayRestart !== 'evictable' ? 'replicated' : mayRestart;
+  const restarts = asked === undefined ? mayRestart : permitsRestarts(most, asked) ? asked : most;
   const options = {
     ...overridden(others, limits),
     ...(restarts !== undefined && restarts !== 'none' && { restarts }),

@@ -156,6 +156,7 @@ function workloadCopy(rename: Rename): Copy<Workload> {
     maxReplicas: same,
     mode: same,
     restartGroup: (name) => rename('workload', name),
+    restarts: same,
     priority: same,
     labels: labels(rename),
     spot: same,

@@ -73,7 +73,7 @@ export function karpenterNodes({ collected }: Cluster): Finding[] {
 
 /** The nodes that only Karpenter's consolidation can empty, even with the restarts that the agent guide allows. */
 export function nodesLeftToKarpenter({ snapshot }: Pick<ClusterState, 'snapshot'>): Finding[] {
-  return leftToKarpenter({ snapshot, options: { restarts: 'replicated' } }).map(
+  return leftToKarpenter({ snapshot, options: { restarts: 'evictable' } }).map(
     ({ code, subject, message }) => ({
       severity: 'warning',
       code,

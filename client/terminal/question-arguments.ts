@@ -28,7 +28,7 @@ const NAMED_FLAGS = {
   restarts: option(
     'restarts',
     'WHICH',
-    'replicated: restart one replica at a time where a disruption budget allows it',
+    "replicated: restart one replica at a time where a disruption budget allows it; evictable: also pods with scratch data, and an operator's",
   ),
   'allow-recreate': toggle(
     'allowRecreate',

@@ -48,7 +48,7 @@ export function planDeployment(
     createdAt,
     snapshot: snapshot.id,
     job,
-    allowsRecreate: Number(request.options.allowRecreate || request.options.restarts === 'replicated'),
+    allowsRecreate: Number(request.options.allowRecreate || request.options.restarts !== undefined),
   };
   const made = {
     id: job,

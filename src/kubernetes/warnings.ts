@@ -46,6 +46,8 @@ const MEANING = {
   'price-unused': 'This name in nodePrices matches no node.',
   'resized-by-webhook':
     'A webhook sets the requests of its new pods. Replacements are assumed to be as large as its largest pod.',
+  'rollout-failed':
+    'Its rollout has failed, so its pods keep their nodes. Fix the new version, or run kubectl rollout undo.',
   'rollout-unknown': `It is not in the dump, so the reserve has room for one pod. A blue-green rollout needs more. Add it with: ${ADD_ONS_COMMAND}`,
   'split-workload': 'Its pods differ in requests or constraints, so it is split into several workloads.',
   'system-pool': 'AKS needs a node in each system pool, so this one stays.',

@@ -156,6 +156,7 @@ function canonicalWorkload(workload: Workload, amounts: AmountTexts): Workload {
     ...(workload.maxReplicas !== undefined && { maxReplicas: workload.maxReplicas }),
     ...(workload.mode === 'recreate' && { mode: workload.mode }),
     ...(workload.mode === 'recreate' && workload.restartGroup && { restartGroup: workload.restartGroup }),
+    ...(workload.mode === 'recreate' && workload.restarts && { restarts: workload.restarts }),
     ...(workload.priority && { priority: workload.priority }),
     ...(workload.spot && { spot: canonicalSpot(workload.spot) }),
     ...canonicalLabels(workload),

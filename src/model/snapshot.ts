@@ -191,6 +191,12 @@ export const Workload = z
     restartGroup: PlainName.optional().describe(
       'With mode `recreate`: other Ready replicas serve while one restarts, and the owner allows evictions. The option `restarts` moves one replica per slot of the workloads in a namespace that share this name.',
     ),
+    restarts: z
+      .literal('evictable')
+      .optional()
+      .describe(
+        'With mode `recreate`: it moves only under the option `restarts: evictable`, because a move loses scratch data or relies on an operator.',
+      ),
     priority: z
       .int()
       .min(-2_147_483_648)

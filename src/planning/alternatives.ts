@@ -129,7 +129,9 @@ function restartableWorkloads({ immovable }: ClusterSnapshot, objects: ObjectInd
   return [...Map.groupBy(immovable, ({ workload }) => workload)]
     .filter(
       ([key, pins]) =>
-        pins.every(({ reason }) => reason === 'empty-dir') && !withQuota.has(key.split('/')[0]),
+        pins.every(({ reason }) => reason === 'empty-dir' || reason === 'primary') &&
+        pins.some(({ reason }) => reason === 'empty-dir') &&
+        !withQuota.has(key.split('/')[0]),
     )
     .map(([key]) => key);
 }

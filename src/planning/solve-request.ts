@@ -68,7 +68,7 @@ function withoutEmptyDirPins(snapshot: Snapshot): Snapshot {
   const freed = withWorkloads(
     snapshot,
     alternatives.restartable,
-    ({ movable: _, movableReason: __, replicas, ...workload }) => ({
+    ({ movable: _, movableReason: __, restarts: ___, replicas, ...workload }) => ({
       ...workload,
       replicas: Array.isArray(replicas)
         ? replicas.map(({ movable: _, movableReason: __, ...replica }) => replica)

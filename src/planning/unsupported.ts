@@ -34,7 +34,7 @@ export function unsupportedOwners(
     if (isManaged && each.namespace === 'kube-system')
       return { workload: workloadKey(each), reason: 'AKS forbids changes to kube-system', isManual: false };
     const [pod, set] = objects.ancestry(each);
-    if (!pod) return [];
+    if (!pod || each.restarts) return [];
     const { apiVersion = 'v1', kind = 'Pod' } = controllerOf(pod) ?? {};
     const isTemplated =
       HASH_LABELS.some((label) => pod.metadata?.labels?.[label] !== undefined) ||

@@ -5,6 +5,7 @@ import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import type { VerticalAutoscalers } from '../../../src/kubernetes/admission/vpa.ts';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
 import { MOVABLE, SAFE_TO_EVICT } from '../../../src/kubernetes/pins/annotations.ts';
+import { isPrimary } from '../../../src/kubernetes/pins/evictable.ts';
 import { isDoNotDisrupt } from '../../../src/kubernetes/pods/do-not-disrupt.ts';
 import { matches, readSelector } from '../../../src/kubernetes/scheduling/label-selector.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
@@ -88,9 +89,12 @@ async function isCacheCurrent(
 /**
  * A recreated pod is evicted before its successor exists.
  * @throws Unsafe when admission would refuse that successor, or confine it less
+ * @throws Conflict when a failover has made an operator's pod the primary
  */
 async function assertSuccessors(kube: Kube, group: Group, victims: readonly Pod[]): Promise<void> {
   for (const pod of victims) {
+    if (group.operatedPods && isPrimary(Object.entries(pod.metadata?.labels ?? {})))
+      throw new Conflict(`${nameOf(pod)} must stay (primary)`);
     const why = await successorRefusal(kube, group, pod);
     if (why !== undefined)
       throw new Unsafe(`${nameOf(pod)} stays, because its successor fails a dry run: ${why}`);

@@ -31,6 +31,8 @@ export async function successorRefusal(
   { namespace, controller, way: method = 'scale' }: Pick<Group, 'namespace' | 'controller'> & Partial<Group>,
   running: Pod | string,
 ): Promise<string | undefined> {
+  // Only an operator knows the pod that it would create.
+  if (controller.kind.includes(' ')) return undefined;
   const original = typeof running === 'string' ? { metadata: { name: running } } : running;
   const kind = controller.kind === 'StatefulSet' ? 'StatefulSet' : 'ReplicaSet';
   if (!(await isAllowed(kube, { group: '', resource: 'pods', verb: 'create', namespace }))) return undefined;

@@ -50,6 +50,7 @@ export class Watcher {
   constructor(batch: BatchContext, group: Group) {
     this.#batch = batch;
     this.#group = group;
+    this.#controllerReplicas = group.operatedPods;
     const ids = new Set(podMovesOf(group).map(({ id }) => id));
     const isInGroup = (pod: Pod) =>
       controllerOf(pod)?.uid === group.controller.uid || ids.has(moveOf(pod) ?? '');
@@ -73,7 +74,8 @@ export class Watcher {
 
   /** Reads the size of a StatefulSet or of an Argo Rollout's ReplicaSet, which no watch covers. */
   async refresh(): Promise<void> {
-    const { deployment, controller, namespace, hashLabel } = this.#group;
+    const { deployment, controller, namespace, hashLabel, operatedPods } = this.#group;
+    if (operatedPods) return;
     const kind = controller.kind === 'StatefulSet' ? 'StatefulSet' : 'ReplicaSet';
     if (deployment !== undefined || (kind === 'ReplicaSet' && hashLabel === undefined)) return;
     const path = objectPath(kind, namespace, controller.name);

@@ -39,7 +39,9 @@ export function unsupported(
     const pod = podsByName(collected).get(podKey({ workload, replica }));
     if (pod === undefined) return [];
     const group = groupFor(pod, each.mode === 'recreate', collected, ungated, contested);
-    const reason = obstacleOf(group, pod, capabilities);
+    // Only the snapshot shows that an operator would replace the pod.
+    const known = each.restarts ? group : { ...group, operatedPods: undefined };
+    const reason = obstacleOf(known, pod, capabilities);
     return reason === undefined ? [] : [{ workload, reason }];
   });
 }

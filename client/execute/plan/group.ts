@@ -6,7 +6,7 @@ import { HASH_LABELS, ownerObstacle } from '../../../src/planning/unsupported.ts
 import type { Collected } from '../../cluster/collect.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
-import { controllerOf, DELETION_COST, uidOf } from '../observe/pods.ts';
+import { controllerOf, DELETION_COST, isLive, uidOf } from '../observe/pods.ts';
 
 /**
  * How the pods of a controller move.
@@ -14,7 +14,8 @@ import { controllerOf, DELETION_COST, uidOf } from '../observe/pods.ts';
  * - `adopt`: the run creates a copy, which the ReplicaSet adopts in place of the original. The Deployment is not
  * changed. Used where pods cannot be gated, or where an autoscaler, GitOps or an operator owns the replica count.
  * - `recreate`: the original is evicted first, and its successor is gated and steered.
- * - `evict`: the original is evicted first, and the scheduler places its successor. Used where pods cannot be gated.
+ * - `evict`: the original is evicted first, and the scheduler places its successor. Used where pods cannot be gated,
+ * and for the pods of an operator.
  */
 export type MoveMethod = 'scale' | 'adopt' | 'recreate' | 'evict';
 
@@ -51,13 +52,15 @@ export interface Group {
   readonly deployment: string | undefined;
   /** The Deployment's revision when the batch began. */
   readonly revision: string | undefined;
-  /** ReplicaSet or StatefulSet. */
+  /** A ReplicaSet, a StatefulSet, or an operator's custom resource, whose kind has its API version in front. */
   readonly controller: { readonly kind: string; readonly name: string; readonly uid: string };
   /** Label `pod-template-hash` of a ReplicaSet's pods. */
   readonly hash: string | undefined;
   /** The label that holds `hash`; `pod-template-hash` when absent. */
   readonly hashLabel?: string | undefined;
   readonly minReadySeconds?: number | undefined;
+  /** The pods of an operator's resource when the batch began. Restow cannot read how many it wants. */
+  readonly operatedPods?: number | undefined;
   /** The pod moves. */
   readonly errands: readonly PodMove[];
 }
@@ -124,8 +127,17 @@ export function groupFor(
     replicasOwner({ ...deployment, kind: 'Deployment' }, collected.all('HorizontalPodAutoscaler')) ===
       undefined;
   const hashLabel = HASH_LABELS.find((label) => set?.spec?.selector?.matchLabels?.[label] !== undefined);
+  const isOperated = isRecreated && apiVersion.includes('.');
+  const isOwn = (each: Pod) => controllerOf(each)?.uid === uid && isLive(each);
   return {
-    way: isRecreated ? (ungated === undefined ? 'recreate' : 'evict') : canScale ? 'scale' : 'adopt',
+    ...(isOperated && { operatedPods: collected.all('Pod').filter(isOwn).length }),
+    way: isRecreated
+      ? ungated === undefined && !isOperated
+        ? 'recreate'
+        : 'evict'
+      : canScale
+        ? 'scale'
+        : 'adopt',
     title: `${namespace}/${deployment?.metadata?.name ?? name}`,
     namespace,
     deployment: deployment && (deployment.metadata?.uid ?? ''),
@@ -144,7 +156,14 @@ export function revisionOf({ metadata }: Deployment): string | undefined {
   return metadata?.annotations?.['deployment.kubernetes.io/revision'];
 }
 
-export function unsupportedReason({ title, controller, hash, deployment }: Group): string | undefined {
+export function unsupportedReason({
+  title,
+  controller,
+  hash,
+  deployment,
+  operatedPods,
+}: Group): string | undefined {
+  if (operatedPods) return undefined;
   const obstacle = ownerObstacle(controller.kind, hash !== undefined || deployment !== undefined);
   return obstacle && `${title}: ${obstacle}`;
 }

@@ -30,8 +30,8 @@ export function workloadEvents(
 ): RunEvent[] {
   return groups.map(({ title, namespace, deployment, controller, errands: podMoves }) => ({
     regarding: {
-      apiVersion: 'apps/v1',
-      kind: deployment === undefined ? controller.kind : 'Deployment',
+      apiVersion: controller.kind.split(' ').at(-2) ?? 'apps/v1',
+      kind: deployment === undefined ? controller.kind.replace(/^\S+ /, '') : 'Deployment',
       namespace,
       name: title.slice(namespace.length + 1),
       uid: deployment ?? controller.uid,

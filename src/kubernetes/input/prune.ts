@@ -103,9 +103,37 @@ const withMemorySettings: Filter = (containers) =>
       })
     : containers;
 
+const RUNNING_SPEC = fields({
+  containers: withMemorySettings,
+  initContainers: withMemorySettings,
+  volumes: VOLUMES,
+});
+
+/** Of mounts, only whether a hostPath is read-only matters. */
+const withHostMounts: Filter = (spec) => {
+  const given = recordAt(spec);
+  const onHost = new Set(
+    recordsIn(given['volumes']).flatMap(({ name, hostPath }) => (hostPath ? [name] : [])),
+  );
+  const kept = RUNNING_SPEC(spec);
+  if (onHost.size === 0) return kept;
+  const lists = ['containers', 'initContainers'].flatMap((key) => {
+    const [originals, pruned] = [given[key], recordAt(kept)[key]];
+    if (!Array.isArray(originals) || !Array.isArray(pruned)) return [];
+    const containers = pruned.map((container, i) => {
+      const volumeMounts = recordsIn(recordAt(originals[i])['volumeMounts'])
+        .filter(({ name }) => onHost.has(name))
+        .map(({ name, readOnly }) => ({ name, readOnly: readOnly === true }));
+      return volumeMounts.length > 0 ? { ...recordAt(container), volumeMounts } : container;
+    });
+    return [[key, containers]];
+  });
+  return { ...recordAt(kept), ...Object.fromEntries(lists) };
+};
+
 const POD = fields({
   metadata: POD_METADATA,
-  spec: fields({ containers: withMemorySettings, initContainers: withMemorySettings, volumes: VOLUMES }),
+  spec: withHostMounts,
   status: fields({
     ...dropped('hostIPs podIPs'),
     containerStatuses,

@@ -18,8 +18,8 @@ export interface Immovable {
 export function immovableOf(workloads: readonly PlacedWorkload[]): Immovable[] {
   return workloads.flatMap((all) => {
     const kept = new Map<string, { reason: ReasonCode; object: string | undefined; replicas: string[] }>();
-    for (const [i, { pod }] of all.pods.entries())
-      for (const { code, object } of all.reasons[i]) {
+    for (const [i, { pod, waived = [] }] of all.pods.entries())
+      for (const { code, object } of [...all.reasons[i], ...waived]) {
         const key = `${code}\u0000${object ?? ''}`;
         const entry = kept.get(key) ?? { reason: code, object, replicas: [] };
         kept.set(key, entry);

@@ -24,6 +24,8 @@ import { nodesOfLocalVolumes, type PersistentVolumes } from '../volumes/persiste
 import type { Warnings } from '../warnings.ts';
 import type { Owner } from '../workloads/owners.ts';
 import { type EmptyDirPolicy, keepsEmptyDirs } from './empty-dirs.ts';
+import { withEvictable } from './evictable.ts';
+import { HostPaths } from './host-paths.ts';
 import { isPolicy, type Reason, type ReasonCode } from './reasons.ts';
 
 /** The parsed parts of a dump. */
@@ -72,11 +74,16 @@ export function judge(
   );
   const autoscalers = new VerticalAutoscalers(cluster.addOns?.all('VerticalPodAutoscaler') ?? []);
   const refusals = new Refusals(dump);
-  const classified = hosted.map(({ pod, node }): PlacedPod => {
+  const hostPaths = new HostPaths(
+    cluster.strangers.filter((pod) => owners.get(pod)?.isDaemon),
+    cluster.nodes.keys(),
+  );
+  const pinned = hosted.map(({ pod, node }): PlacedPod => {
     const owner = owners.get(pod) as Owner;
     const vpas = autoscalers.of(pod.namespace, owner);
     const copy = replacementOf(pod, owner, templates.copyOf(pod, owner), vpas, warnings);
     const inVolumes = volumes.demandsOf(pod, node.name);
+    const onHost = hostPaths.demandsOf(pod, node.name);
     const sharing = inVolumes.single.map(({ claim }) => taken.get(`${pod.namespace}/${claim}`)).find(Boolean);
     const lifted: ReasonCode[] = [...(cluster.unpin ?? []), ...consentOf(pod, budgets.has(pod))];
     const others: (Reason | false)[] = [
@@ -84,7 +91,6 @@ export function judge(
       sharesGpu(pod, node) && { code: 'shared-gpu' },
       owner.isDaemon && { code: 'daemon-kept' },
       keepsEmptyDirs(pod, owner, cluster.emptyDirs) && { code: 'empty-dir' },
-
       (node.isKept || bound.has(node.name)) && {
         code: 'node-kept',
         object: `Node ${node.name}`,
@@ -110,7 +116,7 @@ export function judge(
       own: copy.demands,
       demands: {
         ...copy.demands,
-        terms: [inVolumes.terms, between.openDomainsOf(pod), featureTerms(pod, node)].reduce(
+        terms: [inVolumes.terms, onHost.terms, between.openDomainsOf(pod), featureTerms(pod, node)].reduce(
           both,
           copy.demands.terms,
         ),
@@ -120,12 +126,14 @@ export function judge(
         ...pod.reasons,
         ...copy.reasons,
         ...inVolumes.reasons,
+        ...onHost.reasons,
         ...between.reasonsOf(pod),
         ...(budgets.get(pod) ?? []),
         ...others.filter((reason) => reason !== false),
       ].filter((reason) => !(isPolicy(reason) && lifted.includes(reason.code))),
     };
   });
+  const classified = withEvictable(pinned, (pod) => budgets.has(pod), cluster.emptyDirs === 'stay');
   for (const { pod, owner, reasons } of classified)
     if (reasons.length === 0)
       warnOfUnseen(pod, owner, autoscalers.of(pod.namespace, owner).length > 0, warnings);

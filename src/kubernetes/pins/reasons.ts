@@ -9,7 +9,8 @@ const REASONS = {
   },
   'owner-unknown': {
     about: 'Its controller is a custom resource, or is missing from the dump.',
-    remedy: 'add their controllers to the dump',
+    remedy:
+      "give an operator's pods several replicas and a PodDisruptionBudget, and add missing controllers to the dump",
   },
   'owner-operated': {
     about: 'An operator manages its StatefulSet, and no disruption budget or annotation allows eviction.',
@@ -40,6 +41,14 @@ const REASONS = {
   'rollout-under-way': {
     about: 'Its workload is being rolled out or scaled.',
     remedy: 'wait for the rollout to finish',
+  },
+  'rollout-failed': {
+    about: 'The rollout of its Deployment has passed its deadline, and will not finish by itself.',
+    remedy: 'fix the new version, or run kubectl rollout undo',
+  },
+  primary: {
+    about: 'It is labelled as a primary, so its eviction would cause a failover.',
+    remedy: 'switch the primary over to a replica on a node that stays',
   },
   'not-ready': {
     about: 'It is not Ready, so a replacement pod may not become Ready either.',

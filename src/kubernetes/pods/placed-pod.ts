@@ -31,4 +31,6 @@ export interface PlacedPod {
   readonly isEvictable?: boolean;
   /** Empty for a movable pod. */
   readonly reasons: readonly Reason[];
+  /** Pins that hold unless the option `restarts` is `evictable`. */
+  readonly waived?: readonly Reason[];
 }

@@ -25,6 +25,14 @@ export interface Controller {
   readonly uid: string | undefined;
 }
 
+export interface HostPath {
+  readonly path: string;
+  /** Whether every mount of it is read-only. */
+  readonly isReadOnly: boolean;
+  /** Whether the kubelet creates the folder for this pod. */
+  readonly isCreated: boolean;
+}
+
 /** The fields of an unfinished Pod that planning uses. */
 export interface ClusterPod {
   readonly object: Known<Pod>;
@@ -52,6 +60,8 @@ export interface ClusterPod {
   readonly emptyDirs: number;
   /** Volumes on disk whose contents a move loses, unless an annotation allows that. */
   readonly emptyDirNames?: readonly string[];
+  /** Its hostPath volumes, without those that an annotation allows to lose. */
+  readonly hostPaths?: readonly HostPath[];
   readonly priority: number;
   /** Pins that come from the pod itself. */
   readonly reasons: readonly Reason[];
@@ -83,7 +93,6 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
     isDoNotDisrupt(object.claimed.raw as Pod, nowMs) && 'do-not-disrupt',
     annotations.get(SAFE_TO_EVICT) === 'false' && 'not-safe-to-evict',
     ...reasonsOfSpec(spec, warnings),
-    lost.some(({ kind }) => kind === 'host-path') && 'local-volume',
     !isReady && 'not-ready',
   ];
   const emptyDirNames = lost.flatMap((volume) => (volume.kind === 'empty-dir' ? [volume.name] : []));
@@ -113,7 +122,24 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
     priority: spec.at('priority').integer() ?? 0,
     emptyDirs: emptyDirNames.length,
     emptyDirNames,
+    hostPaths: lost.flatMap((volume) => (volume.kind === 'host-path' ? hostPathOf(spec, volume.name) : [])),
     reasons: codes.filter((code) => code !== false).map((code) => ({ code })),
+  };
+}
+
+function hostPathOf(spec: Unvalidated<PodSpec>, name: string): HostPath {
+  const volume = spec
+    .at('volumes')
+    .list()
+    .find((each) => each.at('name').text() === name)
+    ?.at('hostPath');
+  const mounts = [...spec.at('containers').list(), ...spec.at('initContainers').list()]
+    .flatMap((container) => container.at('volumeMounts').list())
+    .filter((mount) => mount.at('name').text() === name);
+  return {
+    path: volume?.at('path').text() ?? '',
+    isReadOnly: mounts.length > 0 && mounts.every((mount) => mount.at('readOnly').flag()),
+    isCreated: volume?.at('type').text() === 'DirectoryOrCreate',
   };
 }
 

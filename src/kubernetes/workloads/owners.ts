@@ -1,4 +1,4 @@
-import type { ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
+import type { Deployment, ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod, PodTemplateSpec } from 'kubernetes-types/core/v1';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import type { AddOns } from '../input/add-ons.ts';
@@ -41,6 +41,7 @@ export class Owners {
   readonly #warnings: Warnings;
   readonly #addOns: AddOns | undefined;
   readonly #known = new Map<string, Owner>();
+  readonly #failed = new Set<string>();
   /** Owners by kind and key, and the ReplicaSets of each that have pods. */
   readonly #active = new Map<string, Set<string>>();
 
@@ -158,7 +159,7 @@ export class Owners {
     const reasons = [
       ...optOut(meta),
       ...ifSo(hasUnknownDeploymentFields(spec, this.#warnings), 'unknown-field'),
-      ...ifSo(!isSettled, 'rollout-under-way'),
+      ...(isSettled ? [] : [this.#rolloutReason(deployment)]),
     ];
     return {
       kind: 'Deployment',
@@ -172,6 +173,20 @@ export class Owners {
       scale: { key: `Deployment ${deployment.key}`, replicas },
       template: spec.at('template'),
     };
+  }
+
+  #rolloutReason(deployment: Known<Deployment>): Reason {
+    const failure = deployment.claimed
+      .at('status')
+      .at('conditions')
+      .list()
+      .find((condition) => condition.at('reason').text() === 'ProgressDeadlineExceeded');
+    if (failure === undefined) return { code: 'rollout-under-way' };
+    const since = failure.at('lastTransitionTime').text()?.slice(0, 10);
+    const title = `Deployment ${deployment.key}`;
+    if (!this.#failed.has(title)) this.#warnings.add('rollout-failed', title, since && `since ${since}`);
+    this.#failed.add(title);
+    return { code: 'rollout-failed' };
   }
 
   /** A cycle only needs a warning, because its members have no known owner anyway. */

@@ -68,6 +68,8 @@ export function toWorkloads(
         // An owner's pods may form several workloads, which must not restart together.
         if (isReplicated && all.workload.mode === 'recreate' && all.workload.movable !== false)
           all.workload.restartGroup = names.of(i, 0);
+        if (all.workload.movable !== false && pods.some(({ waived }) => waived))
+          all.workload.restarts = 'evictable';
         warnOfLosses(all, warnings);
         return all;
       });
@@ -256,7 +258,9 @@ function kindOf(
 }
 
 function warnOfLosses(all: PlacedWorkload, warnings: Warnings): void {
-  const isLost = all.pods.some(({ pod }, i) => pod.emptyDirs > 0 && all.reasons[i].length === 0);
+  const isLost = all.pods.some(
+    ({ pod, waived }, i) => pod.emptyDirs > 0 && !waived && all.reasons[i].length === 0,
+  );
   if (isLost) warnings.add('empty-dir', keyOf(all));
 }
 

@@ -34,8 +34,10 @@ export interface WorkloadFacts {
   readonly key: string;
   /** How its replicas move. */
   readonly mode: MoveMode;
-  /** Set if `restarts: replicated` may move it. */
+  /** Set if the option `restarts` may move it. */
   readonly restartGroup?: string | undefined;
+  /** The value of that option that it needs, even under `allowRecreate`. */
+  readonly restarts?: 'evictable' | undefined;
   /** Undefined: never on spot nodes. */
   readonly spot: Spot | undefined;
   /** The labels that a destination node must have. */

@@ -203,6 +203,7 @@ function workloadFacts(
     key,
     mode,
     restartGroup,
+    restarts: workload.restarts,
     spot: workload.spot,
     nodeSelector: Object.entries(nodeSelector),
     nodeTerms: requiredTerms(workload),

@@ -3,7 +3,8 @@ import type { CheckContext } from './context.ts';
 
 /**
  * Rule surge: a replica moves in its workload's mode. It moves by recreate only if `allowRecreate` permits, or
- * under `restarts: replicated` as the only one of its restart group in the slot. Excess 1 per replica and slot.
+ * under `restarts` as the only one of its restart group in the slot. A workload with `restarts: evictable` moves
+ * only in that second way, and under that value. Excess 1 per replica and slot.
  */
 export function surge({
   deployment: indexed,
@@ -12,9 +13,10 @@ export function surge({
 }: CheckContext): Violation[] {
   return replay.flatMap(({ stated }, index) => {
     const restarting = new Map<string, string>();
-    const restartFault = (replica: string, group: string | undefined): string | undefined => {
-      if (allowRecreate) return undefined;
-      if (restarts !== 'replicated') return 'allowRecreate is not set';
+    const restartFault = (replica: string, group?: string, needs?: string): string | undefined => {
+      if (needs !== undefined && restarts !== needs) return `restarts is not ${needs}`;
+      if (allowRecreate && needs === undefined) return undefined;
+      if (restarts === undefined) return 'allowRecreate is not set';
       if (group === undefined)
         return 'its workload is not replicated, or its owner has not allowed evictions';
       const other = restarting.get(group);
@@ -22,13 +24,12 @@ export function surge({
       return other && `${other} of the same restart group restarts in this slot`;
     };
     return stated.flatMap(({ move: { workload, replica, mode }, replica: known }): Violation[] => {
-      const { mode: own, restartGroup } = known
-        ? indexed.workloads[known.workload]
-        : { mode, restartGroup: undefined };
+      const facts = known && indexed.workloads[known.workload];
+      const own = facts?.mode ?? mode;
       const why =
         mode !== own
           ? `the mode of its workload is ${own}`
-          : mode === 'recreate' && restartFault(replica, restartGroup);
+          : mode === 'recreate' && restartFault(replica, facts?.restartGroup, facts?.restarts);
       if (!why) return [];
       const message = `${replica} moves by ${mode}, but ${why}`;
       return [{ rule: 'surge', slot: index + 1, subject: `${workload} ${replica}`, excess: '1', message }];

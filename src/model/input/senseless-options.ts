@@ -55,7 +55,7 @@ export function contradictions(options: Options, errors: ErrorList, snapshot: un
       'contradiction',
       () => 'cannot be combined with "makeRoom", which has its own objective',
     );
-  if (maxDowntime > 0 && !allowRecreate && restarts !== 'replicated') {
+  if (maxDowntime > 0 && !allowRecreate && (restarts ?? 'none') === 'none') {
     errors.add(['maxDowntime'], 'contradiction', () => 'a value above 0 requires "allowRecreate"');
   }
 }

@@ -66,7 +66,7 @@ export interface Choices {
 
 /** An option that is not in force is absent. */
 export interface ResolvedChoices {
-  restarts?: 'replicated';
+  restarts?: 'replicated' | 'evictable';
   budgets?: ResolvedBudgets;
   keep?: ResolvedNodes;
   drain?: ResolvedNodes;
@@ -97,7 +97,7 @@ export function resolveChoices(snapshot: Snapshot, given: Choices, movable: numb
     nodes: keptNodes(snapshot, [...(given.keep?.nodes ?? []), ...billed.map(({ name }) => name)]),
   });
   const resolved = {
-    restarts: given.restarts === 'replicated' ? given.restarts : undefined,
+    restarts: given.restarts === 'none' ? undefined : given.restarts,
     budgets: resolveBudgets(snapshot, given.budgets ?? {}, movable),
     keep,
     drain: chosenNodes(given.drain),

@@ -39,7 +39,7 @@ export const ResolvedOptionsEcho = z
         description: 'All excluded nodes and workloads, including those outside `include`. Sorted by name.',
       }),
     allowRecreate: z.boolean(),
-    restarts: z.literal('replicated').optional(),
+    restarts: z.enum(['replicated', 'evictable']).optional(),
     maxDowntime: z.int(),
     keepSpread: z.boolean(),
     savingCurve: z.boolean(),

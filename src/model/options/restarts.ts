@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 
-export const RESTARTS = ['none', 'replicated'] as const;
+/** Each value permits what those before it do. */
+export const RESTARTS = ['none', 'replicated', 'evictable'] as const;
 export const Restarts = z
   .enum(RESTARTS)
   .describe(
-    '`replicated`: workloads of mode `recreate` may move, one replica per slot, if they have a `restartGroup`, or several replicas under a disruption budget whose pods are all healthy. `allowRecreate` lifts these limits. Default `none`.',
+    '`replicated`: workloads of mode `recreate` may move, one replica per slot, if they have a `restartGroup`, or several replicas under a disruption budget whose pods are all healthy. `allowRecreate` lifts these limits. `evictable` adds the workloads that have `restarts: evictable`, always one replica per slot. Default `none`.',
   );
 
 /** The options that allow moves of mode `recreate`. */
@@ -16,7 +17,20 @@ export interface RestartOptions {
 
 /** Whether only replicated workloads may restart. */
 export function isReplicatedOnly({ allowRecreate, restarts }: RestartOptions = {}): boolean {
-  return restarts === 'replicated' && !allowRecreate;
+  return permitsRestarts(restarts, 'replicated') && !allowRecreate;
+}
+
+/** Whether one value of `restarts` permits all that another does. */
+export function permitsRestarts(
+  given: RestartOptions['restarts'],
+  wanted: RestartOptions['restarts'],
+): boolean {
+  return RESTARTS.indexOf(given ?? 'none') >= RESTARTS.indexOf(wanted ?? 'none');
+}
+
+/** The value of `restarts` that lets the most of these workloads move, and permits no more. */
+export function restartsFor(workloads: readonly Workload[]): 'replicated' | 'evictable' {
+  return workloads.some(({ restarts }) => restarts) ? 'evictable' : 'replicated';
 }
 
 /** The group of each workload that `restarts: replicated` may move, by workload key. A slot restarts one replica of a group. */
@@ -47,5 +61,7 @@ export function forbiddenRestarts(
 ): (workload: Workload) => boolean {
   const allowed = isReplicatedOnly(options) ? restartGroups(snapshot) : undefined;
   return (workload) =>
-    workload.mode === 'recreate' && !options.allowRecreate && !allowed?.has(workloadKey(workload));
+    workload.mode === 'recreate' &&
+    (!permitsRestarts(options.restarts, workload.restarts) ||
+      (!options.allowRecreate && !allowed?.has(workloadKey(workload))));
 }

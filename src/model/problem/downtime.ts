@@ -16,14 +16,16 @@ export function downtimeBudget(
   return { rule: 'max-downtime', over: 'plan', weight, most: maxDowntime };
 }
 
-/** Rule surge under `restarts: replicated`: one move per restart group and slot. */
+/** Rule surge under the option `restarts`: one move per restart group and slot. */
 export function restartBudgets(
   snapshot: Snapshot,
   running: readonly RunningWorkload[],
   options: ResolvedOptions,
 ): Budget[] {
-  if (!isReplicatedOnly(options)) return [];
-  const groups = restartGroups(snapshot);
+  if (!options.restarts) return [];
+  // `allowRecreate` lifts the limit, except for the workloads that only `evictable` moves.
+  const limited = snapshot.workloads.filter(({ restarts }) => restarts || isReplicatedOnly(options));
+  const groups = restartGroups({ ...snapshot, workloads: limited });
   const members = Map.groupBy(running.keys(), (w) => groups.get(running[w].key));
   members.delete(undefined);
   return Array.from(members.values(), (some) => ({

@@ -1,5 +1,10 @@
 import { REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
-import { forbiddenRestarts, isReplicatedOnly, restartGroups } from '../../model/options/restarts.ts';
+import {
+  forbiddenRestarts,
+  isReplicatedOnly,
+  restartGroups,
+  restartsFor,
+} from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
@@ -57,11 +62,15 @@ function restartRemedy(
 ): Pick<Blocker, 'remedy' | 'flags'> {
   const replicated = restartGroups(snapshot);
   if (workloads.every((workload) => replicated.has(workloadKey(workload))))
-    return { remedy: 'accept a restart of one replica at a time', flags: ['--restarts', 'replicated'] };
+    return {
+      remedy: 'accept a restart of one replica at a time',
+      flags: ['--restarts', restartsFor(workloads)],
+    };
   const milder = isReplicatedOnly(options)
     ? 'run several Ready replicas under a PodDisruptionBudget, or '
     : '';
-  return { remedy: `${milder}accept a restart of each pod`, flags: ['--allow-recreate'] };
+  const evictable = restartsFor(workloads) === 'evictable' ? ['--restarts', 'evictable'] : [];
+  return { remedy: `${milder}accept a restart of each pod`, flags: ['--allow-recreate', ...evictable] };
 }
 
 function flagsFor(cause: string, workloads: readonly Workload[], { options, assumptions }: Plan): string[] {

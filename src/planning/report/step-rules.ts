@@ -3,10 +3,10 @@
 import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { openedIn } from '../../model/options/openable.ts';
-import { restartGroups } from '../../model/options/restarts.ts';
+import { restartGroups, restartsFor } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
-import { type Node, refKey, type Snapshot } from '../../model/snapshot.ts';
+import { type Node, refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { permittedOffers, type Solve, type Solved } from '../solve-request.ts';
 import type { Step, StepId, StepOptions } from './format.ts';
@@ -56,11 +56,11 @@ export const STEPS: readonly StepRule[] = [
     id: 'replicated-restarts',
     title: 'Restart replicated workloads',
     isListed: ({ snapshot }) => restartGroups(snapshot).size > 0,
-    options: () => ({ restarts: 'replicated' }),
+    options: ({ snapshot }) => ({ restarts: restartsFor(snapshot.workloads) }),
     isUsed: (_, { downtime }) => downtime > 0,
     appliesTo: (_, { downtime, options }) => downtime > 0 && !options.allowRecreate,
-    risk: (_, plan) =>
-      `${plan ? counted(plan.downtime, 'pods') : 'Pods'} ${plan?.downtime === 1 ? 'restarts' : 'restart'}. A workload lacks one replica at a time, as in a node drain.`,
+    risk: ({ snapshot }, plan) =>
+      `${plan ? counted(plan.downtime, 'pods') : 'Pods'} ${plan?.downtime === 1 ? 'restarts' : 'restart'}. A workload lacks one replica at a time, as in a node drain.${losesScratch(snapshot, plan) ? ' Scratch data in emptyDir volumes is lost; claims keep theirs.' : ''}`,
   },
   {
     id: 'restarts',
@@ -140,8 +140,16 @@ function lacksOffers({ snapshot, options }: PlanRequest, kind: string, what: str
   return `Supply a catalog with ${what} that the node groups can launch (--catalog FILE).`;
 }
 
+function losesScratch({ workloads }: Snapshot, plan?: Plan): boolean {
+  const moved = new Set(plan?.slots.flatMap(({ moves }) => moves.map(({ workload }) => workload)));
+  return workloads.some((each) => each.restarts && (!plan || moved.has(workloadKey(each))));
+}
+
 function wipedPods(snapshot: Snapshot, plan: Plan): number {
   const restartable = new Set(snapshot.alternatives?.restartable?.map((ref) => refKey(ref)));
+  // The step for replicated workloads names what these lose.
+  if (!plan.options.allowRecreate)
+    for (const each of snapshot.workloads) if (each.restarts) restartable.delete(workloadKey(each));
   return plan.slots.flatMap(({ moves }) => moves).filter(({ workload }) => restartable.has(workload)).length;
 }
 

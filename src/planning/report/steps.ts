@@ -2,7 +2,7 @@
 
 import { billOf } from '../../model/bill/statement.ts';
 import { formatDecimal, formatMoney } from '../../model/decimal.ts';
-import { forbiddenRestarts } from '../../model/options/restarts.ts';
+import { forbiddenRestarts, permitsRestarts, restartsFor } from '../../model/options/restarts.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
@@ -153,7 +153,11 @@ export function briefly({ request: { snapshot, options }, plan }: Solved): PlanR
 }
 
 function isIncluded(id: StepId, { snapshot, options }: PlanRequest): boolean {
-  if (id === 'replicated-restarts') return options.allowRecreate || options.restarts === 'replicated';
+  if (id === 'replicated-restarts')
+    return permitsRestarts(
+      options.restarts ?? (options.allowRecreate ? 'replicated' : 'none'),
+      restartsFor(snapshot.workloads),
+    );
   if (id === 'restarts') return options.allowRecreate === true;
   if (id === 'right-size') return isRightSized(snapshot);
   const used = new Set(options.openable?.map(({ name }) => name));
@@ -181,7 +185,9 @@ function flagsOf(
   { catalog, restarts, allowRecreate, unpin, rightSize, spot, arm }: StepOptions,
   { options }: Plan,
 ): string[] {
-  const mayRestart = allowRecreate || options.allowRecreate || options.restarts;
+  const mayRestart =
+    permitsRestarts(options.restarts, restarts) ||
+    (restarts === 'replicated' && (allowRecreate || options.allowRecreate));
   return [
     ...(catalog ? ['--catalog'] : []),
     ...(restarts && !mayRestart ? ['--restarts', restarts] : []),

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { seen } from '../../../client/cluster/source.ts';
 import { WEB } from '../runs/web.ts';
 import type { ClusterOptions } from '../start.ts';
+import { OPERATOR } from './operator.ts';
 import { APPS, assertExit, DEFAULT_PODS, type Driver, type Scenario, twoNodes } from './scenario.ts';
 
 const GKE = 'gke.io/optimize-utilization-scheduler';
@@ -100,6 +101,7 @@ export const OWNERS: readonly Scenario[] = [
       await movesAll(user, '--allow-recreate');
     },
   },
+  OPERATOR,
   {
     name: '1.34: a Deployment with maxSurge: 0 is recreated',
     customize: (spec) =>

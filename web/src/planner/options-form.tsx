@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { isRecord } from '../../../src/input/record.ts';
+import { permitsRestarts } from '../../../src/model/options/restarts.ts';
 import { DEFAULT_WORK_LIMIT, MAX_WORK_LIMIT, type Options } from '../../../src/model/options.ts';
 import { POLICY_PINS } from '../../../src/model/warnings/assumptions.ts';
 import type { Attempt, Run } from './use-planner.ts';
@@ -87,6 +88,11 @@ export function OptionsForm({
       setDraft({ text, error: (error as Error).message });
     }
   };
+  const restarts = permissions.restarts ?? options.restarts;
+  const setRestarts = (value: Options['restarts']): void => {
+    setPermissions({ ...permissions, restarts: undefined });
+    change({ restarts: value });
+  };
   const { unpin = [] } = input;
   const pins = POLICY_PINS.filter(
     (pin) => run.input.unpin?.includes(pin) || run.report.blockers.some(({ cause }) => cause === pin),
@@ -139,11 +145,13 @@ export function OptionsForm({
         />
         <Check
           label="Restart replicated workloads (--restarts replicated)"
-          checked={(permissions.restarts ?? options.restarts) === 'replicated'}
-          onChange={(isOn) => {
-            setPermissions({ ...permissions, restarts: undefined });
-            change({ restarts: isOn ? 'replicated' : undefined });
-          }}
+          checked={permitsRestarts(restarts, 'replicated')}
+          onChange={(isOn) => setRestarts(isOn ? 'replicated' : undefined)}
+        />
+        <Check
+          label="Also those with scratch data or an operator (--restarts evictable)"
+          checked={restarts === 'evictable'}
+          onChange={(isOn) => setRestarts(isOn ? 'evictable' : 'replicated')}
         />
         <Check
           label="Allow downtime (--allow-recreate)"

@@ -50,9 +50,10 @@ function undoOne(
   return successor === undefined || isReady(successor) || fatalReason(successor) || isQuiet ? DONE : WAIT;
 }
 
-/** A StatefulSet's successor has the original's name. A ReplicaSet's is its youngest pod. */
+/** A StatefulSet's successor has the original's name, and an operator's may. Otherwise it is the youngest pod. */
 function successorOf(group: Group, { name }: PodMove, live: readonly Pod[]): Pod | undefined {
+  const namesake = live.find(({ metadata }) => metadata?.name === name);
   return group.controller.kind === 'StatefulSet'
-    ? live.find(({ metadata }) => metadata?.name === name)
-    : youngestUnsteered(podMovesOf(group), live, 1)[0];
+    ? namesake
+    : (namesake ?? youngestUnsteered(podMovesOf(group), live, 1)[0]);
 }

@@ -1,0 +1,51 @@
+/** The pins that the option `restarts: evictable` waives. */
+import type { PlacedPod } from '../pods/placed-pod.ts';
+import type { ClusterPod } from '../pods/pod.ts';
+import type { Reason } from './reasons.ts';
+
+const ROLE_KEY = /(role|component)$/i;
+const PRIMARY_ROLE = /^(primary|master|leader)$/i;
+const PRIMARY_FLAG = /(^|\/)((is-?)?(primary|master|leader)|vault-active)$/i;
+
+/** Whether labels mark the member that takes a database's writes, as operators and charts set them. */
+export function isPrimary(labels: Iterable<readonly [string, string]>): boolean {
+  return [...labels].some(([key, value]) =>
+    ROLE_KEY.test(key) ? PRIMARY_ROLE.test(value) : PRIMARY_FLAG.test(key) && value === 'true',
+  );
+}
+
+/**
+ * Moves the pins of pods that a drain would evict without harm from `reasons` to `waived`.
+ * @param hasBudget whether a disruption budget covers the pod
+ * @param keepsEmptyDirs true if the user has said that emptyDir data matters
+ */
+export function withEvictable(
+  placed: readonly PlacedPod[],
+  hasBudget: (pod: ClusterPod) => boolean,
+  keepsEmptyDirs: boolean,
+): PlacedPod[] {
+  const owners = Map.groupBy(placed, ({ pod, owner }) => `${pod.namespace}/${owner.kind}/${owner.name}`);
+  // An owner with a free pod is left alone, so that `restarts: replicated` moves what it did before.
+  const replicated = new Set(
+    [...owners.values()]
+      .filter((all) => all.length > 1)
+      .filter((all) => all.every(({ pod, reasons }) => pod.isReady && hasBudget(pod) && reasons.length > 0))
+      .flat(),
+  );
+  return placed.map((one): PlacedPod => {
+    const { pod, reasons } = one;
+    if (!replicated.has(one) || !reasons.every((reason) => isWaivable(reason, pod, keepsEmptyDirs)))
+      return one;
+    return isPrimary(pod.labels)
+      ? { ...one, reasons: [...reasons, { code: 'primary' }] }
+      : { ...one, reasons: [], waived: reasons };
+  });
+}
+
+function isWaivable({ code, isFixed }: Reason, pod: ClusterPod, keepsEmptyDirs: boolean): boolean {
+  const hasClaim = pod.volumes.some(({ kind }) => kind === 'claim');
+  if (code === 'empty-dir') return hasClaim && !keepsEmptyDirs;
+  // A pod that runs to completion, such as a CI runner, would lose its work.
+  const isService = (pod.object.claimed.at('spec').at('restartPolicy').text() || 'Always') === 'Always';
+  return code === 'owner-unknown' && !isFixed && isService && (hasClaim || pod.emptyDirs === 0);
+}
