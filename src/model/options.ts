@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { formatMoney, MONEY_SCALE, money, parseMoney } from './decimal.ts';
 import { choices, type ResolvedChoices, resolveChoices } from './options/choices.ts';
 import { withoutPlaceholders } from './options/placeholders.ts';
+import { mayShrink, separatePools } from './options/separate-pools.ts';
 import { Exclusion, Inclusion, type ResolvedExclusion, resolveExclusion } from './options/taking-part.ts';
 import { countMovable, emptiableNodes, type MayMove, occupiedNodes } from './replicas/placement.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -134,22 +135,31 @@ export interface ResolvedOptions extends ResolvedChoices {
 const ALPHA_DECIMALS = 4;
 
 /**
- * 1 % of the mean known price of the nodes that a plan could empty, or else of all in use. It is rounded down to 4
+ * 1 % of the mean known price of the nodes that a plan could empty, or else of all in use. Of separate pools, the
+ * cheapest that can shrink decides, so that a dear pool does not price the moves of another. It is rounded down to 4
  * decimals, or to its first non-zero decimal if it is smaller. 0 if no price is known.
+ * @param mayOpen whether new nodes may replace those of a pool that cannot shrink
  */
 export function defaultAlpha(
   snapshot: Snapshot,
   mayMove: MayMove = { exclude: { nodes: [], workloads: [] }, allowRecreate: false },
+  mayOpen = false,
 ): string {
-  const pricesOf = (names: ReadonlySet<string>): bigint[] =>
-    snapshot.nodes.flatMap(({ name, pricePerHour }) =>
+  const pricesOf = (nodes: Snapshot['nodes'], names: ReadonlySet<string>): bigint[] =>
+    nodes.flatMap(({ name, pricePerHour }) =>
       pricePerHour !== undefined && names.has(name) ? [money(pricePerHour)] : [],
     );
-  const emptiable = pricesOf(emptiableNodes(snapshot, mayMove));
-  const prices = emptiable.some((price) => price > 0n) ? emptiable : pricesOf(occupiedNodes(snapshot));
-  if (prices.length === 0) return '0';
-  const total = prices.reduce((sum, price) => sum + price, 0n);
-  const percent = total / (100n * BigInt(prices.length));
+  const emptiable = emptiableNodes(snapshot, mayMove);
+  const isOnePrice = new Set(pricesOf(snapshot.nodes, emptiable)).size < 2;
+  const pools = (isOnePrice ? [snapshot.nodes] : separatePools(snapshot, emptiable)).filter((pool) =>
+    pricesOf(pool, emptiable).some((price) => price > 0n),
+  );
+  const shrinking =
+    mayOpen || pools.length < 2 ? [] : pools.filter((pool) => mayShrink(snapshot, pool, emptiable));
+  const deciding = (shrinking.length > 0 ? shrinking : pools).map((pool) => pricesOf(pool, emptiable));
+  const percent = (deciding.length > 0 ? deciding : [pricesOf(snapshot.nodes, occupiedNodes(snapshot))])
+    .map((prices) => prices.reduce((sum, price) => sum + price, 0n) / (100n * BigInt(prices.length || 1)))
+    .reduce((least, each) => (each < least ? each : least));
   let step = 10n ** BigInt(MONEY_SCALE - ALPHA_DECIMALS);
   // Small nodes must not switch the disruption cost off.
   while (step > 1n && percent < step) step /= 10n;
@@ -172,7 +182,7 @@ export function resolveOptions(given: Snapshot, options: Options): ResolvedOptio
             kind: 'weighted',
             alpha:
               objective.alpha === undefined
-                ? defaultAlpha(snapshot, mayMove)
+                ? defaultAlpha(snapshot, mayMove, Boolean(options.openable?.length))
                 : formatMoney(parseMoney(objective.alpha) ?? 0n),
           },
     maxSlots: Math.min(options.maxSlots ?? movable, movable),
