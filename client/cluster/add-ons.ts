@@ -37,7 +37,7 @@ export async function listOptional(
   }
 }
 
-/** NodeClaims, Argo Rollouts, and CapacityBuffers with their templates. */
+/** NodeClaims, Argo Rollouts, CronJobs, and CapacityBuffers with their templates. */
 export async function collectAddOns(kube: Kube, collected: Collected, warn: Warn): Promise<JsonRecord[]> {
   const listIf = (isUsed: boolean, apiVersion: string, kind: string, without: string) =>
     isUsed ? listOptional(kube, [apiVersion, kind], without, warn) : [];
@@ -46,9 +46,10 @@ export async function collectAddOns(kube: Kube, collected: Collected, warn: Warn
     .all('ReplicaSet')
     .some(({ metadata }) => metadata?.ownerReferences?.some(({ kind }) => kind === 'Rollout'));
   const NO_BUFFERS = 'Capacity buffers are unknown';
-  const [claims, rollouts, current] = await Promise.all([
+  const [claims, rollouts, cronJobs, current] = await Promise.all([
     listIf(hasKarpenter, 'karpenter.sh/v1', 'NodeClaim', 'Drifted nodes are unknown'),
     listIf(hasRollouts, 'argoproj.io/v1alpha1', 'Rollout', 'Rollout strategies are unknown'),
+    listIf(true, 'batch/v1', 'CronJob', 'No room is kept for CronJobs'),
     listIf(true, 'autoscaling.x-k8s.io/v1beta1', 'CapacityBuffer', NO_BUFFERS),
   ]);
   const buffers = [
@@ -59,6 +60,7 @@ export async function collectAddOns(kube: Kube, collected: Collected, warn: Warn
   return [
     ...claims,
     ...rollouts,
+    ...cronJobs,
     ...buffers,
     ...(await listIf(hasTemplates, 'v1', 'PodTemplate', NO_BUFFERS)),
   ];

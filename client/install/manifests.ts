@@ -50,6 +50,7 @@ const NODE_GROUPS: Rule[] = [
   { apiGroups: ['karpenter.sh'], resources: ['nodepools', 'nodeclaims'], verbs: ['list'] },
   { apiGroups: ['autoscaling.x-k8s.io'], resources: ['capacitybuffers'], verbs: ['list'] },
   { apiGroups: [''], resources: ['podtemplates'], verbs: ['list'] },
+  { apiGroups: ['batch'], resources: ['cronjobs'], verbs: ['list'] },
   { apiGroups: ['argoproj.io'], resources: ['rollouts'], verbs: ['list'] },
 ];
 

@@ -13,6 +13,7 @@ import type { Unvalidated } from './input/unvalidated.ts';
 import { cloudOfType } from './machines/names.ts';
 import { disruptionBudgetsOf, readBudgets } from './namespaces/budgets.ts';
 import { holdBuffers } from './nodes/capacity-buffers.ts';
+import { holdFuturePods } from './nodes/future-pods.ts';
 import { withCards } from './nodes/gpu-cards.ts';
 import { underKarpenter } from './nodes/karpenter-nodes.ts';
 import { type ClusterNode, readNode } from './nodes/node.ts';
@@ -147,7 +148,8 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
     )
       warnings.add('pending-elsewhere', namespace, name);
   const occupied = new Set(hosted.map(({ node }) => node.name));
-  const buffers = holdBuffers({ dump, addOns, nodes: all, pods, occupied }, overhead, warnings);
+  const sources = { dump, addOns, nodes: all, pods, occupied };
+  const buffers = holdBuffers(sources, overhead, warnings).union(holdFuturePods(sources, overhead, warnings));
   const retained = retainedNodes(all, pods, { localData, starting, buffers }, unpin, warnings);
   const priced = nodesOf(
     all,

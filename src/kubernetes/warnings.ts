@@ -1,7 +1,7 @@
 import { byName } from '../model/replicas/placement.ts';
 
 export const DUMP_COMMAND =
-  'kubectl get no,ns,po,deploy,rs,sts,ds,pdb,hpa,pv,pvc,sc,csinodes,quota,limits,svc -A -o json';
+  'kubectl get no,ns,po,deploy,rs,sts,ds,cj,pdb,hpa,pv,pvc,sc,csinodes,quota,limits,svc -A -o json';
 /** A command of its own, because kubectl fails as a whole on a kind that the cluster lacks. */
 export const NODE_POOLS_COMMAND = 'kubectl get nodepools.karpenter.sh -o json >> dump.json';
 /** Asks for one kind at a time, for the same reason. */
@@ -15,6 +15,9 @@ const MEANING = {
   'bound-volume': 'The node holds a local volume, so it cannot be removed and its pods stay.',
   'buffer-unknown': `Its pod template is not in the dump, so a plan may take its room and the autoscaler would start a node. Add it with: ${ADD_ONS_COMMAND}`,
   'capacity-buffer': 'These nodes hold its room and stay, because the autoscaler would replace them.',
+  'cron-job': 'Its pod needs room that no running pod does, so this node holds a place for it and stays.',
+  'device-claims':
+    'Pods claim devices of this type through DRA. Whether a rollout or a lost node would find a free one is unknown. A node named here stays as a spare.',
   'empty-dir': 'Its pods may move, which loses the data in their emptyDir volumes.',
   'leaving-pods': 'Terminating pods still use capacity, but do not block node removal.',
   'no-architecture':

@@ -5,6 +5,7 @@ import { groupOf } from './kinds.ts';
 /** The API group of each kind. Other groups have kinds of the same names. */
 const ADD_ONS = {
   CapacityBuffer: 'autoscaling.x-k8s.io',
+  CronJob: 'batch',
   NodeClaim: 'karpenter.sh',
   PodTemplate: '',
   Rollout: 'argoproj.io',

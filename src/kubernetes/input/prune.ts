@@ -144,7 +144,7 @@ const POD = fields({
 const TEMPLATE = fields({ spec: POD_SPEC });
 const WORKLOAD = fields({
   metadata: fields({ annotations: WITHOUT_MANIFEST }),
-  spec: fields({ template: TEMPLATE }),
+  spec: fields({ template: TEMPLATE, jobTemplate: fields({ spec: fields({ template: TEMPLATE }) }) }),
   template: TEMPLATE,
 });
 const balancerAnnotations: Filter = (all) => {

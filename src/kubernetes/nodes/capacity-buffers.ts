@@ -11,7 +11,7 @@ import { Warnings } from '../warnings.ts';
 import type { ClusterNode } from './node.ts';
 import type { Overhead } from './overhead.ts';
 
-interface Sources {
+export interface Sources {
   readonly dump: Dump;
   readonly addOns: AddOns;
   readonly nodes: readonly ClusterNode[];
@@ -68,7 +68,7 @@ function chunksOf(
   buffer: JsonRecord,
   namespace: string,
   { dump, addOns }: Sources,
-): { pod?: ClusterPod; count: number } {
+): { pod: ClusterPod | undefined; count: number } {
   const spec = recordAt(buffer, 'spec');
   const { kind, name } = recordAt(spec, 'scalableRef');
   const scaled = (['Deployment', 'ReplicaSet', 'StatefulSet', 'Job'] as const).find((each) => each === kind);
@@ -83,8 +83,13 @@ function chunksOf(
   const count = Number(
     recordAt(buffer, 'status')['replicas'] ?? Math.max(Number(spec['replicas'] ?? 0), share),
   );
+  return { pod: podOfTemplate(holder, namespace), count: count || 0 };
+}
+
+/** The pod that an object's `template` describes, without its host ports. */
+export function podOfTemplate(holder: JsonRecord, namespace: string): ClusterPod | undefined {
   const template = { spec: recordAt(holder, 'template', 'spec') };
-  if (!('containers' in template.spec)) return { count };
+  if (!('containers' in template.spec)) return undefined;
   const object = {
     kind: 'Pod',
     namespace,
@@ -93,13 +98,14 @@ function chunksOf(
     uid: undefined,
     claimed: claimed<Pod>(template, ''),
   } as const;
-  return { pod: { ...(readPod(object, new Warnings()) as ClusterPod), hostPorts: [] }, count: count || 0 };
+  return { ...(readPod(object, new Warnings()) as ClusterPod), hostPorts: [] };
 }
 
 /** More than any kubelet admits. */
 const MAX_PODS = 1_000n;
 
-function roomFor(
+/** How many copies of a pod fit beside the hosted ones. */
+export function roomFor(
   { demands, requests }: ClusterPod,
   node: ClusterNode,
   hosted: readonly ClusterPod[],

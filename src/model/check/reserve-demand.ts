@@ -17,7 +17,10 @@ export interface ReserveDemand {
   readonly losable: readonly boolean[];
   /** Whether a controller replaces its replicas, [workload]. */
   readonly rescheduled: readonly boolean[];
-  /** By node: the workloads that its loss leaves with a Pending pod before the plan. */
+  /**
+   * By node: the workloads that its loss leaves with a Pending pod before the plan. A node that is empty then has
+   * those of all nodes, so that it can replace any of them.
+   */
   readonly exempt: ReadonlyMap<number, ReadonlySet<number>>;
 }
 
@@ -36,12 +39,16 @@ export function reserveDemand(indexed: IndexedSnapshot, options: ReserveOptions)
   const exempt = before.nodesInUse
     .filter((node) => losable[node])
     .map((node) => [node, workloadsOf(before.pendingAfterLoss(node))] as const);
+  const anywhere = new Set(exempt.flatMap(([, some]) => [...some]));
+  const inherited = nodes.flatMap(({ hosted }, node) =>
+    hosted === 0 && losable[node] ? [[node, anywhere] as const] : [],
+  );
   return {
     rollouts: rollouts ? before.rolling.filter((w) => isCovered(w) && before.canSurge(w)) : [],
     rolloutPods: new Map(before.rolling.map((w) => [w, before.surgePods(w).length])),
     growth: growth.filter(({ workload }) => !stuck.has(workload)),
     losable,
     rescheduled: workloads.map((_, w) => before.isRescheduled(w)),
-    exempt: new Map(exempt.filter(([, { size }]) => size > 0)),
+    exempt: new Map([...exempt, ...inherited].filter(([, { size }]) => size > 0)),
   };
 }

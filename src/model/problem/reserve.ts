@@ -6,6 +6,7 @@ import type { Problem } from '../problem.ts';
 import type { Variant } from '../replicas/variants.ts';
 import { podDemands, selectorOfSpread, selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { Node, Snapshot, Workload } from '../snapshot.ts';
+import { memoized } from '../values/memoized.ts';
 import { type DomainFacts, domainFacts } from './domain-facts.ts';
 import type { Grouped, RunningWorkload } from './groups.ts';
 import { podAntiAffinityRules } from './pod-anti-affinity.ts';
@@ -65,6 +66,7 @@ function demandOf(
   const checked = running.map(({ key }) => indexed.findWorkload(key) as number);
   const own = new Map(checked.map((workload, w) => [workload, w]));
   const indexOf = (workload: number): number => own.get(workload) as number;
+  const indicesOf = memoized((workloads: ReadonlySet<number>) => new Set([...workloads].map(indexOf)));
   return {
     rollouts: demand.rollouts.flatMap((w) =>
       new Array<number>(demand.rolloutPods?.get(w) ?? 1).fill(indexOf(w)),
@@ -72,9 +74,7 @@ function demandOf(
     growth: demand.growth.map(({ workload }) => indexOf(workload)),
     losable: Uint8Array.from(demand.losable, Number),
     rescheduled: Uint8Array.from(checked, (workload) => Number(demand.rescheduled[workload])),
-    exempt: new Map(
-      [...demand.exempt].map(([node, workloads]) => [node, new Set([...workloads].map(indexOf))]),
-    ),
+    exempt: new Map([...demand.exempt].map(([node, workloads]) => [node, indicesOf(workloads)])),
   };
 }
 
