@@ -78,7 +78,7 @@ function reasonsOf({ isReady }: ClusterPod, budgets: readonly CoveringBudget[]):
 }
 
 /**
- * The budgets of movable workloads, which plans must respect in every slot. A partly covered workload counts as
+ * The budgets of movable pods, which plans must respect in every slot. A partly covered workload counts as
  * fully covered.
  */
 export function disruptionBudgetsOf(
@@ -86,7 +86,11 @@ export function disruptionBudgetsOf(
   workloads: readonly PlacedWorkload[],
 ): DisruptionBudget[] {
   const movable = workloads.filter(({ workload }) => workload.movable !== false);
-  const indexOf = new Map(movable.flatMap(({ pods }, i) => pods.map(({ pod }) => [pod, i] as const)));
+  const indexOf = new Map(
+    movable.flatMap(({ pods, reasons }, i) =>
+      pods.flatMap(({ pod }, k) => (reasons[k].length === 0 ? [[pod, i] as const] : [])),
+    ),
+  );
   return budgets.flatMap(({ budget, rule, count, pods, allows, freesUnready }): DisruptionBudget[] => {
     const counted = pods.filter(({ isReady }) => isReady || !freesUnready);
     const covered = new Set(counted.flatMap((pod) => indexOf.get(pod) ?? []));
