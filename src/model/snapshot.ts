@@ -151,7 +151,9 @@ export const Workload = z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
       .optional()
-      .describe('Limits of one replica. Used only for quotas such as `limits.cpu`.'),
+      .describe(
+        'Limits of one replica. Quotas such as `limits.cpu` count them, and plans spread high memory limits.',
+      ),
     replicas: z
       .union([ReplicaCounts, ReplicaList])
       .describe(

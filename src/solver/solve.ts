@@ -20,6 +20,7 @@ import { deviceWarnings } from '../model/warnings/devices.ts';
 import { stressWarnings } from '../model/warnings/stress.ts';
 import { warningsOf } from '../model/warnings/warnings.ts';
 import { catalogProblem } from './auto/selection/catalog.ts';
+import { balanced } from './balance/balance.ts';
 import { billOfEnd, endStateOf, endStateWith, scoreOfEnd } from './end-state.ts';
 import type { Engine } from './highs.ts';
 import { isProved, levelsOf, trivialBounds } from './levels.ts';
@@ -207,7 +208,7 @@ export function draft({ canonical, resolved, identity, problem }: Prepared, run:
     problem,
     canonical,
     resolved,
-    withPlaces(problem, resolved, outcome),
+    withPlaces(problem, resolved, balanced(problem, canonical, resolved, outcome)),
     warnings,
     identity,
   );

@@ -192,8 +192,10 @@ function withQuotas(
   );
   const placed = classified.map((one): PlacedPod => {
     const reason = reasons.get(one.pod);
-    const summed = [...one.limits].filter(([resource]) =>
-      keys.has(`${one.pod.namespace}/limits.${resource}`),
+    const summed = [...one.limits].filter(
+      ([resource, limit]) =>
+        keys.has(`${one.pod.namespace}/limits.${resource}`) ||
+        (resource === 'memory' && limit > (one.requests.get(resource) ?? 0n)),
     );
     return { ...one, limits: new Map(summed), ...(reason && { reasons: [reason] }) };
   });

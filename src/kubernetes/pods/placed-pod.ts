@@ -17,7 +17,7 @@ export interface PlacedPod {
   readonly running: Amounts;
   /** The requests of a replacement: per resource, the highest of the template and the owner's pods. */
   readonly requests: Amounts;
-  /** The limits of a replacement, for quotas. */
+  /** The limits of a replacement that a quota counts, and its memory limit if that exceeds the request. */
   readonly limits: Amounts;
   /** The replacement's own node selector, affinity and tolerations. */
   readonly own: NodeDemands;

@@ -153,7 +153,7 @@ function placedWorkload(
     namespace: pod.namespace,
     name,
     requests: arriving,
-    ...(movable > 0 && limits.size > 0 && { limits: toRequests(limits) }),
+    ...(limits.size > 0 && { limits: toRequests(limits) }),
     replicas: pods.map((placed, i) => ({
       node: placed.node,
       name: placed.pod.name,

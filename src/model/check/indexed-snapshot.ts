@@ -56,7 +56,7 @@ export interface IndexedSnapshot {
   /** Affinity and spread rules between replicas. */
   readonly pods: PodFacts;
   /** The total weight of the preferences between replicas that a placement misses. */
-  unkeptOfPods(placed: readonly Placed[]): number;
+  unkeptOfPods(placed: readonly Placed[], onEach?: (workload: number, weight: number) => void): number;
   readonly namespaces: NamespaceFacts;
   /** How many replicas name a claim. */
   claimUsers(namespace: string, claim: string): number;
@@ -145,14 +145,14 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
     links: linkFacts(snapshot, factsOfNodes, facts, workloadIndex),
     currency: snapshot.currency ?? 'USD',
     pods,
-    unkeptOfPods: (placed) => {
+    unkeptOfPods: (placed, onEach) => {
       // Lazy, because few requests give preferences a price.
       unkept ??= podPreferenceWeights(
         workloads.map(({ workload }) => workload),
         facts,
         pods.domains,
       );
-      return unkept(placed);
+      return unkept(placed, onEach);
     },
     namespaces: namespaceFacts(
       snapshot,

@@ -23,9 +23,9 @@ export function podPreferenceWeights(
   workloads: readonly Workload[],
   facts: readonly WorkloadFacts[],
   domains: Domains,
-): (placed: readonly Placed[]) => number {
+): (placed: readonly Placed[], onEach?: (workload: number, weight: number) => void) => number {
   const preferences = preferencesOf(workloads, facts, domains);
-  return (placed) => {
+  return (placed, onEach) => {
     const tallies = new Map<ReadonlySet<number>, Map<DomainMap, number[]>>();
     const tallyOf = (counted: ReadonlySet<number>, map: DomainMap) => {
       const known = tallies.get(counted) ?? new Map<DomainMap, number[]>();
@@ -36,7 +36,9 @@ export function podPreferenceWeights(
     };
     return preferences.reduce((sum, preference) => {
       const tally = tallyOf(preference.counted, preference.map);
-      return sum + preference.weight * unkept(preference, placed[preference.workload], tally);
+      const weight = preference.weight * unkept(preference, placed[preference.workload], tally);
+      onEach?.(preference.workload, weight);
+      return sum + weight;
     }, 0);
   };
 }

@@ -23,6 +23,7 @@ import { moreMoves, moreMovesText } from './move-price.ts';
 import { clusterOf, reportNodes } from './nodes.ts';
 import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
 import { gpuText, roomOf, roomOffer, roomOfferText } from './room.ts';
+import { setbackWarnings } from './setbacks.ts';
 import { firstStep, furtherSteps } from './steps.ts';
 import { withManifests } from './what-if.ts';
 import {
@@ -190,6 +191,7 @@ function warningsOf(request: PlanRequest, plan: Plan): ReportWarning[] {
   const own = plan.warnings.filter(({ code }) => code !== 'conversion' && code !== 'estimated-prices');
   return [
     ...protectionWarnings(movedUnprotected(request.snapshot.alternatives?.unprotected, plan)),
+    ...setbackWarnings(request.snapshot, plan),
     ...inputWarnings(request),
     ...leftToKarpenter(request),
     ...own,

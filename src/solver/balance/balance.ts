@@ -1,0 +1,86 @@
+/** Among the plans with the same bill, moves and slots, looks for the one with the safest placement. */
+import type { ResolvedOptions } from '../../model/options.ts';
+import type { Problem, Schedule } from '../../model/problem.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { endStateOf } from '../end-state.ts';
+import { evaluate } from '../levels.ts';
+import { rankOf } from '../objective.ts';
+import { fitsNodes } from '../room/fit-nodes.ts';
+import { isFeasible } from '../state/feasibility.ts';
+import type { Outcome } from '../strategy.ts';
+import { type Change, Changes } from './changes.ts';
+import { Imbalance, LARGE_GAIN } from './imbalance.ts';
+
+/** Work units. They depend on the schedule alone, so that the result does too. */
+const WORK = { base: 20_000, perMove: 1500, most: 400_000 };
+/** The measure keeps counts by workload and node. Beyond this many, it would take too much memory. */
+const MOST_CELLS = 2_000_000;
+
+export function balanced<Found extends Outcome>(
+  problem: Problem,
+  snapshot: Snapshot,
+  options: ResolvedOptions,
+  found: Found,
+): Found {
+  const isFree = options.strategy === 'auto' && !options.target && !options.makeRoom;
+  if (!isFree || found.schedule.length === 0 || problem.workloads * problem.nodes > MOST_CELLS) return found;
+  const search = new Balancer(problem, found.schedule, new Imbalance(problem, snapshot, options));
+  return { ...found, schedule: search.run() };
+}
+
+class Balancer {
+  readonly #problem: Problem;
+  readonly #changes: Changes;
+  /** What must not change in the end state. */
+  readonly #end: string;
+  #best: Schedule;
+  #budget: number;
+
+  constructor(problem: Problem, schedule: Schedule, measure: Imbalance) {
+    this.#problem = problem;
+    this.#changes = new Changes(problem, schedule, measure);
+    this.#best = schedule;
+    this.#end = this.#endOf(schedule);
+    this.#budget = Math.min(WORK.most, WORK.base + WORK.perMove * evaluate(problem, schedule).moves);
+  }
+
+  /** Large gains come first, since the budget may run out. */
+  run(): Schedule {
+    const changes = this.#changes;
+    this.#improve(changes.retargets(), LARGE_GAIN);
+    for (let round = 0; round < 3; round++) {
+      const before = this.#best;
+      this.#improve(changes.exchanges(), LARGE_GAIN);
+      this.#improve(changes.retargets(), 1);
+      this.#improve(changes.retargets(), LARGE_GAIN);
+      if (this.#best === before) break;
+    }
+    return this.#best;
+  }
+
+  /** The test of the reserve is slow, so it runs once per batch. A batch that fails is tried again in parts. */
+  #improve(batch: readonly Change[], leastGain: number): void {
+    const mark = this.#changes.mark();
+    const made = batch.filter((change) => this.#changes.work < this.#budget && change(leastGain));
+    if (made.length === 0 || this.#accept()) return;
+    this.#changes.rollBack(mark);
+    if (made.length === 1) return;
+    this.#improve(made.slice(0, made.length >> 1), leastGain);
+    this.#improve(made.slice(made.length >> 1), leastGain);
+  }
+
+  #accept(): boolean {
+    const [problem, schedule] = [this.#problem, this.#changes.schedule()];
+    this.#budget -= problem.groups;
+    if (!isFeasible(problem, schedule) || !fitsNodes(problem, schedule)) return false;
+    this.#budget -= endStateOf(problem, schedule).work;
+    if (this.#endOf(schedule) !== this.#end) return false;
+    this.#best = schedule;
+    return true;
+  }
+
+  #endOf(schedule: Schedule): string {
+    const end = endStateOf(this.#problem, schedule);
+    return JSON.stringify([rankOf(this.#problem, end), end.places.length]);
+  }
+}

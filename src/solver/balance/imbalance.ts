@@ -1,0 +1,130 @@
+/** The one measure by which `auto` chooses among plans of equal cost. A lower value is a safer placement. */
+import { inForce } from '../../model/options/in-force.ts';
+import type { ResolvedOptions } from '../../model/options.ts';
+import { runningWorkloads } from '../../model/problem/groups.ts';
+import type { Preferences } from '../../model/problem/objective-terms.ts';
+import { preferencesOf } from '../../model/problem/preferences.ts';
+import type { Problem } from '../../model/problem.ts';
+import { resourceUnits } from '../../model/quantity.ts';
+import { byName } from '../../model/replicas/placement.ts';
+import type { Node, Snapshot, Workload } from '../../model/snapshot.ts';
+import { PodPreferenceCounts } from '../pod-preferences.ts';
+
+/** The cost of one unit of a preference's weight, and of each pair that shares a node or a zone. */
+const COST = {
+  preference: 100,
+  nodesOfGroupInZone: 2000,
+  replicasOnNode: 60,
+  replicasInZone: 10,
+  withoutRequests: 10,
+  arrivals: 2,
+};
+/** A gain from this size on keeps a preference, or evens out the zones of a node group. */
+export const LARGE_GAIN = 1000;
+
+const GROUP_LABEL = /node-?(group|pool)|agentpool|instancegroup/;
+
+/** Counts members by key. */
+class Pairs {
+  readonly #counts = new Map<number, number>();
+
+  /** Adds or removes one member. @returns the change in the number of pairs with the same key */
+  change(key: number, by: 1 | -1): number {
+    const before = this.#counts.get(key) ?? 0;
+    this.#counts.set(key, before + by);
+    return by > 0 ? before : 1 - before;
+  }
+}
+
+/** The measure of a placement, kept up to date as replicas move. All terms are integers. */
+export class Imbalance {
+  readonly #problem: Problem;
+  readonly #places: Float64Array;
+  readonly #pods: PodPreferenceCounts;
+  /** Nodes of one group and price in one zone share a number, [node]. */
+  readonly #zonalGroup: readonly number[];
+  /** Bytes, [node] and [workload]. */
+  readonly #memory: readonly number[];
+  readonly #limit: readonly number[];
+  /** [workload] */
+  readonly #lacksRequests: readonly boolean[];
+  readonly #hosted: Int32Array;
+  /** The sum of memory limits, in per cent of the node's memory, [node]. */
+  readonly #limits: Float64Array;
+  readonly #inUse = new Pairs();
+  readonly #onNode = new Pairs();
+  readonly #inZone = new Pairs();
+  readonly #unrequested = new Pairs();
+  readonly #arrived = new Pairs();
+  #sum = 0;
+
+  constructor(problem: Problem, given: Snapshot, options: ResolvedOptions) {
+    const snapshot = inForce(given, { ...options, openable: problem.openable ?? options.openable });
+    const nodes = snapshot.nodes.toSorted((a, b) => byName(a.name, b.name));
+    const running = runningWorkloads(snapshot);
+    const scale = { price: BigInt(COST.preference), weight: 0n };
+    const { places, pods } = preferencesOf(nodes, running, problem, problem, 1n, scale) as Preferences;
+    const groups = nodes.map(zonalGroupOf);
+    const numbers = new Map(groups.map((key, node) => [key, node]));
+    this.#problem = problem;
+    this.#places = places;
+    this.#pods = new PodPreferenceCounts(problem, pods);
+    this.#zonalGroup = groups.map((key) => numbers.get(key) as number);
+    this.#memory = nodes.map(({ allocatable }) => bytesIn(allocatable));
+    this.#limit = running.map(({ workload }) => bytesIn(workload.limits) || bytesIn(workload.requests));
+    this.#lacksRequests = running.map(
+      ({ workload: { requests } }) => !requests['cpu'] && !requests['memory'],
+    );
+    this.#hosted = new Int32Array(problem.nodes);
+    this.#limits = new Float64Array(problem.nodes);
+    for (const [group, count] of problem.groupCount.entries())
+      for (let i = 0; i < count; i++) this.#host(group, problem.groupNode[group], 1);
+  }
+
+  get total(): number {
+    return this.#sum + this.#pods.total;
+  }
+
+  /** Moves one replica of a group from its start node to a target, or back. */
+  change(group: number, target: number, by: 1 | -1): void {
+    this.#pods.change(group, target, by);
+    this.#host(group, this.#problem.groupNode[group], by > 0 ? -1 : 1);
+    this.#host(group, target, by);
+    this.#sum += COST.arrivals * this.#arrived.change(target, by);
+  }
+
+  #host(group: number, node: number, by: 1 | -1): void {
+    const { groupWorkload, arrivalClass, nodes, location, locations, kept } = this.#problem;
+    const workload = groupWorkload[group];
+    const share = this.#memory[node] ? Math.round((100 * this.#limit[workload]) / this.#memory[node]) : 0;
+    const wasEmpty = this.#hosted[node] === 0;
+    this.#hosted[node] += by;
+    if (!kept[node] && (wasEmpty || this.#hosted[node] === 0))
+      this.#sum += COST.nodesOfGroupInZone * this.#inUse.change(this.#zonalGroup[node], by);
+    this.#sum -= overcommitment(this.#limits[node]);
+    this.#limits[node] += by * share;
+    this.#sum +=
+      overcommitment(this.#limits[node]) +
+      by * this.#places[arrivalClass[group] * nodes + node] +
+      COST.replicasOnNode * this.#onNode.change(workload * nodes + node, by) +
+      COST.replicasInZone * this.#inZone.change(workload * locations + location[node], by) +
+      (this.#lacksRequests[workload] ? COST.withoutRequests * this.#unrequested.change(node, by) : 0);
+  }
+}
+
+/** Limits count only beyond the node's memory, and at most up to a hundred times it. */
+function overcommitment(percent: number): number {
+  return Math.floor(Math.min(Math.max(0, percent - 100), 10_000) ** 2 / 100);
+}
+
+function bytesIn(amounts: Workload['limits']): number {
+  return Number(resourceUnits('memory', amounts?.['memory'] ?? 0));
+}
+
+function zonalGroupOf({ labels = {}, pricePerHour, location }: Node): string {
+  return JSON.stringify([
+    Object.entries(labels).filter(([key]) => GROUP_LABEL.test(key)),
+    pricePerHour,
+    location,
+  ]);
+}

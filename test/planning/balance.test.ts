@@ -1,0 +1,151 @@
+import { expect, test } from 'vitest';
+import { plan as planOf, report } from '../../client/library.ts';
+import { defaultAlpha } from '../../src/model/options.ts';
+import type { Plan } from '../../src/model/plan.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { random } from '../generate/random.ts';
+import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
+import { prepared } from './advised.ts';
+
+const ZONE = 'topology.kubernetes.io/zone';
+const HOST = 'kubernetes.io/hostname';
+const sized = (requests: object, limits?: object) => ({
+  containers: [{ name: 'main', resources: { requests, limits } }],
+});
+const SMALL = sized({ cpu: '500m' });
+
+/** Equal nodes of one group. The first letter of a name is its zone. */
+function cluster(names: string[], ...workloads: Record<string, unknown>[][]): Snapshot {
+  const nodes = names.map((name) =>
+    node(name, {}, { labels: { [ZONE]: name[0], [HOST]: name, 'eks.amazonaws.com/nodegroup': 'general' } }),
+  );
+  const nodePrices = Object.fromEntries(names.map((name) => [name, 0.192]));
+  return prepared(list(nodes, ...workloads), { nodePrices }).snapshot;
+}
+
+function softlySpread(app: string, on: string[]) {
+  const labelSelector = { matchLabels: { app } };
+  const apart = [{ weight: 100, podAffinityTerm: { topologyKey: HOST, labelSelector } }];
+  return deployment(app, on, {
+    spec: {
+      ...SMALL,
+      affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: apart } },
+      topologySpreadConstraints: [
+        { maxSkew: 1, topologyKey: ZONE, whenUnsatisfiable: 'ScheduleAnyway', labelSelector },
+      ],
+    },
+  });
+}
+
+const arrivals = ({ slots }: Plan) =>
+  [
+    ...Map.groupBy(
+      slots.flatMap(({ moves }) => moves),
+      ({ to }) => to,
+    ).values(),
+  ].map(({ length }) => length);
+const SIX = ['a1', 'a2', 'a3', 'a4', 'a5', 'a6'];
+
+test('soft spreads survive, with one node left in each zone', async () => {
+  const names = ['a', 'b', 'c'].flatMap((zone) => [1, 2, 3].map((i) => `${zone}${i}`));
+  const spread = ['web', 'api', 'cart'].map((app, i) =>
+    softlySpread(
+      app,
+      names.filter((name) => name.endsWith(`${i + 1}`)),
+    ),
+  );
+  const single = names.map((name) => deployment(`svc-${name}`, [name], { spec: sized({ cpu: '300m' }) }));
+  const { plan, warnings } = await report(cluster(names, ...spread, ...single));
+  const zonesOf = (key: string) =>
+    Object.keys(plan.placement.find(({ workload }) => workload === key)?.nodes ?? {}).map((name) => name[0]);
+  expect(plan.slots.flatMap(({ emptied }) => emptied)).toHaveLength(6);
+  expect(['shop/web', 'shop/api', 'shop/cart'].map((key) => zonesOf(key).join(''))).toEqual([
+    'abc',
+    'abc',
+    'abc',
+  ]);
+  expect(warnings.map(({ code }) => code)).not.toContain('spread-lost');
+});
+
+test('six replicas end as three and three', async () => {
+  const plan = await planOf(cluster(SIX, deployment('web', SIX, { spec: sized({ cpu: '300m' }) })));
+  expect(Object.values(plan.placement[0].nodes)).toEqual([3, 3]);
+});
+
+test('pods without requests are shared out', async () => {
+  const tools = SIX.slice(3).flatMap((on) =>
+    [0, 1, 2, 3].map((i) => deployment(`tool-${on}-${i}`, [on], { spec: sized({}) })),
+  );
+  const plan = await planOf(cluster(SIX, statefulSet('ledger', SIX.slice(0, 3), { spec: SMALL }), ...tools));
+  expect(arrivals(plan)).toEqual([4, 4, 4]);
+});
+
+test('memory limits are shared out, and their rise is named', async () => {
+  const spec = sized({ cpu: '100m', memory: '256Mi' }, { memory: '4Gi' });
+  const apps = SIX.flatMap((on) => [1, 2, 3].map((i) => deployment(`env-${on}-${i}`, [on], { spec })));
+  const { warnings } = await report(cluster(SIX, ...apps));
+  expect(warnings.find(({ code }) => code === 'memory-limits')?.message).toMatch(/75% of a node to 225%/);
+});
+
+test('a spread that the saving costs, and zones that pins leave uneven, are named', async () => {
+  const names = ['a1', 'a2', 'a3', 'b1', 'b2', 'b3'];
+  const snapshot = cluster(
+    names,
+    statefulSet('db', ['a1', 'a2', 'a3'], { spec: SMALL }),
+    softlySpread('web', ['a1', 'b1', 'b2', 'b3']),
+  );
+  const { warnings } = await report(snapshot, { keepSpread: false, reserve: 'none' });
+  const said = Object.fromEntries(warnings.map(({ code, message }) => [code, message]));
+  expect(said['spread-lost']).toMatch(/shop\/web.*--preference-price/);
+  expect(said['uneven-zones']).toMatch(/general is left with 3 in a, 0 in b/);
+});
+
+test.each([1, 2, 3, 4, 5, 6])(
+  'a separate pool that can save nothing leaves the saving as it was (seed %i)',
+  async (seed) => {
+    const draw = random(seed);
+    const names = SIX.slice(0, draw.int(3, 6));
+    const alone: Snapshot = {
+      nodes: names.map((name) => ({
+        name,
+        pricePerHour: draw.pick(['0.192', '0.384']),
+        allocatable: { cpu: 4 },
+      })),
+      workloads: [
+        {
+          name: 'web',
+          requests: { cpu: '200m' },
+          replicas: Object.fromEntries(names.map((name) => [name, draw.int(1, 5)])),
+        },
+      ],
+    };
+    const pool = ['gpu-1', 'gpu-2'].map((name) => ({
+      name,
+      pricePerHour: seed % 3 ? '32.77' : '0.001',
+      taints: [{ key: 'gpu', effect: 'NoSchedule' as const }],
+      allocatable: { cpu: 96, 'nvidia.com/gpu': 8 },
+    }));
+    const model = {
+      name: 'model',
+      requests: { cpu: 64, 'nvidia.com/gpu': 8 },
+      tolerations: [{ operator: 'Exists' as const }],
+      replicas: { 'gpu-1': 1, 'gpu-2': 1 },
+    };
+    const both = { nodes: [...alone.nodes, ...pool], workloads: [...alone.workloads, model] };
+    expect(defaultAlpha(both)).toBe(defaultAlpha(alone));
+    const [before, after] = [await planOf(alone), await planOf(both)];
+    expect(Number(before.cost.saved)).toBeGreaterThan(0);
+    expect(after.cost.saved).toBe(before.cost.saved);
+  },
+);
+
+test('a new node need not be safer than the one that it replaces', async () => {
+  const allocatable = { cpu: 4 };
+  const snapshot: Snapshot = {
+    nodes: ['a', 'b'].map((name) => ({ name, pricePerHour: '1', allocatable })),
+    workloads: [{ name: 'web', requests: { cpu: 3 }, replicas: { a: 1, b: 1 } }],
+  };
+  const openable = [{ name: 'cheap', count: 3, pricePerHour: '0.8', allocatable }];
+  const plan = await planOf(snapshot, { openable, reserve: { nodeLoss: true } });
+  expect(plan.cost.after).toBe('1.6');
+});
