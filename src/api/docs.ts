@@ -35,11 +35,13 @@ const PAGE = `<!doctype html>
 
 /**
  * `validatorUrl: null` keeps Swagger UI from sending the document to an outside validator. Readers also see the
- * parameters that the document keeps from generators.
+ * parameters and forms that the document keeps from generators.
  */
 const START = `fetch('/openapi.json').then((response) => response.json()).then((spec) => {
-  for (const operation of Object.values(spec.paths).flatMap(Object.values))
+  for (const operation of Object.values(spec.paths).flatMap(Object.values)) {
     operation.parameters?.push(...(operation['x-parameters'] ?? []));
+    if (operation['x-form']) operation.requestBody.content['multipart/form-data'] = { schema: operation['x-form'] };
+  }
   SwaggerUIBundle({
     spec,
     dom_id: '#swagger-ui',

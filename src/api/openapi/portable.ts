@@ -13,6 +13,7 @@ export function portable(exact: object): Document {
   const document: Document = JSON.parse(text);
   eventStreamsAsText(document);
   setAsideSettings(document);
+  setAsideForms(document);
   for (const schema of reachable(document)) {
     relaxScalarUnion(schema);
     relaxTuple(schema);
@@ -55,6 +56,18 @@ function setAsideSettings({ paths }: Document): void {
     operation.description +=
       ' Every setting may also be a query parameter of its name; `x-parameters` lists them.';
   }
+}
+
+/** With a second media type, the Java client and one of the Python clients do not build. */
+function setAsideForms({ paths, components: { schemas } }: Document): void {
+  for (const operation of operationsOf(paths)) {
+    const content = operation.requestBody?.content;
+    if (!content?.['multipart/form-data']) continue;
+    delete content['multipart/form-data'];
+    operation['x-form'] = schemas['RequestForm'];
+    operation.description += ' `x-form` lists the fields of a `multipart/form-data` body.';
+  }
+  delete schemas['RequestForm'];
 }
 
 /** Generators reject "string or number", or wrap it in a class. Left untyped, both pass. `x-types` keeps the types. */

@@ -25,6 +25,8 @@ export interface Operation {
   parameters?: { name: string; in?: string }[];
   /** Parameters that the portable document keeps from generators. */
   'x-parameters'?: { name: string }[];
+  /** The schema of a form body, likewise. */
+  'x-form'?: Schema;
   security?: Record<string, string[]>[];
   requestBody?: Body;
   responses: Record<string, Body>;
