@@ -82,8 +82,8 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     .filter((warning) => !settings.isLive || appliesToLiveCluster(warning));
   const notices = [...(settings.notices ?? [])];
   const nodes = readNodes(index.all('Node'));
-  const pools = groupMinimums(groups, nodes, (text) => notices.push(text));
   if (cluster.snapshot.assumptions?.estimatedPrices && nodes.some(isAutoMode)) notices.push(AUTO_MODE_FEE);
+  const pools = groupMinimums(groups, nodes, (text) => notices.push(text), index.all('Pod'));
   const protectedNodes = seeminglyEmpty({ ...cluster, warnings });
   // A plan for a live cluster is meant for `apply`, so it never has moves that `apply` refuses.
   const { unsupported, manual } = unsupportedOwners(

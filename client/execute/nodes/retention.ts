@@ -68,7 +68,12 @@ export async function currentMinimums(
   say: (line: string) => void,
 ): Promise<Pool[]> {
   const warn = (text: string) => say(`Warning: ${text}`);
-  return groupMinimums(await collectNodeGroups(kube, warn), readNodes(collected.all('Node')), warn);
+  return groupMinimums(
+    await collectNodeGroups(kube, warn),
+    readNodes(collected.all('Node')),
+    warn,
+    collected.all('Pod'),
+  );
 }
 
 /** The nodes to empty that Pending pods need now. Nodes that are not cordoned are filled first. */

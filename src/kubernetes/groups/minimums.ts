@@ -3,21 +3,31 @@ import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { parseYaml } from '../../input/yaml.ts';
 import type { Pool } from '../../model/options/pools.ts';
 import { byName } from '../../model/replicas/placement.ts';
+import { groupsInFlags } from '../input/autoscaler-flags.ts';
 import type { ClusterNode } from '../nodes/node.ts';
 import { LABELS } from '../pins/annotations.ts';
 import { commonLabels, GROUP_LABELS, NODE_POOL } from './templates.ts';
+
+const STATUS_COMMAND =
+  'kubectl get cm -A --field-selector metadata.name=cluster-autoscaler-status -o json >> dump.json';
 
 interface Group {
   readonly name: string;
   readonly minimum: number;
 }
 
-/** Minimum sizes from Cluster Autoscaler's status ConfigMap and from Karpenter's static NodePools. */
+/** Minimum sizes from Cluster Autoscaler's status ConfigMap, or else its pod, and from Karpenter's static NodePools. */
 export function groupMinimums(
   objects: readonly JsonRecord[],
   nodes: readonly ClusterNode[],
   warn: (text: string) => void,
+  pods: readonly unknown[] = [],
 ): Pool[] {
+  const flagged = objects.some(({ kind }) => kind === 'ConfigMap') ? undefined : groupsInFlags(pods);
+  if (flagged?.length === 0)
+    warn(
+      `Node group minimums are unknown, so Cluster Autoscaler may keep nodes that a plan empties. Add them with: ${STATUS_COMMAND}`,
+    );
   const sized = objects
     .flatMap((object): (Group & { selector: Pool['selector'] | undefined })[] => {
       const name = String(recordAt(object, 'metadata')['name']);
@@ -30,6 +40,7 @@ export function groupMinimums(
         selector: selectorOf(group.name, nodes),
       }));
     })
+    .concat(flagged?.map((group) => ({ ...group, selector: selectorOf(group.name, nodes) })) ?? [])
     .filter(({ minimum }) => Number.isInteger(minimum) && minimum > 0);
   for (const { name, minimum, selector } of sized)
     if (!selector)
