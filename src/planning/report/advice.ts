@@ -82,6 +82,15 @@ function outlook({ steps, currency, isEstimated }: Figures): string {
   return `. The step "${title}" saves ${isEstimated ? 'about ' : ''}${roughly(monthlySaving)} ${currency} a month`;
 }
 
+const KEEPERS: Partial<Record<SimpleReason['kind'], string>> = {
+  pin: 'pods that cannot move keep',
+  minimum: 'node group minimums keep',
+  'no-price': 'there is no price for',
+  commitment: 'commitments already pay for',
+  traffic: 'the cost of traffic keeps',
+  'no-node': 'pods that may run nowhere else keep',
+};
+
 function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readonly SimpleReason[]): string {
   if (reasons.length === 0) return 'the snapshot has no billed nodes';
   if (warnings.some(({ code }) => code === 'minimum-saving'))
@@ -105,13 +114,9 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
         ? 'both removable nodes'
         : `all ${free.length} removable nodes`;
   const some = length === free.length ? whole : `${length} of ${free.length} removable nodes`;
-  if (kind === 'pin') return `pods that cannot move keep ${some}`;
-  if (kind === 'minimum') return `node group minimums keep ${some}`;
-  if (kind === 'no-price') return `there is no price for ${some}`;
-  if (kind === 'commitment') return `commitments already pay for ${some}`;
-  if (kind === 'traffic') return `the cost of traffic keeps ${some}`;
-  if (kind === 'no-node') return `pods that may run nowhere else keep ${some}`;
-  if (kind === 'no-room') return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
+  if (KEEPERS[kind]) return `${KEEPERS[kind]} ${some}`;
+  if (kind === 'no-room' && !plan.binding.includes('reserve'))
+    return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
   if (plan.options.reserve)
     return `the reserve for rollouts and node loss, or a placement rule, keeps ${some}`;
   return `the placement rules and the cost of moves keep ${some}`;
