@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { formatMoney, MONEY_SCALE, money, parseMoney } from './decimal.ts';
+import { formatMoney, MONEY_SCALE, minBigint, money, parseMoney } from './decimal.ts';
 import { choices, type ResolvedChoices, resolveChoices } from './options/choices.ts';
 import { withoutPlaceholders } from './options/placeholders.ts';
 import { mayShrink, separatePools } from './options/separate-pools.ts';
@@ -159,7 +159,7 @@ export function defaultAlpha(
   const deciding = (shrinking.length > 0 ? shrinking : pools).map((pool) => pricesOf(pool, emptiable));
   const percent = (deciding.length > 0 ? deciding : [pricesOf(snapshot.nodes, occupiedNodes(snapshot))])
     .map((prices) => prices.reduce((sum, price) => sum + price, 0n) / (100n * BigInt(prices.length || 1)))
-    .reduce((least, each) => (each < least ? each : least));
+    .reduce(minBigint);
   let step = 10n ** BigInt(MONEY_SCALE - ALPHA_DECIMALS);
   // Small nodes must not switch the disruption cost off.
   while (step > 1n && percent < step) step /= 10n;

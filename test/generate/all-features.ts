@@ -31,7 +31,8 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
   if (hasGpus) snapshot = withGpus(draw, snapshot);
   const { openable: _, ...mixed } = isMixed ? mixedOptions(snapshot, inner) : ({} as Options);
   const restarts = draw.chance(0.3);
-  if (restarts) snapshot = withRestarts(draw, snapshot);
+  const isEvictable = restarts && inner % 3 === 0;
+  if (restarts) snapshot = withRestarts(draw, snapshot, isEvictable);
   if (draw.chance(0.1)) snapshot = withSpot(snapshot, inner);
   const own = snapshot.nodes.length;
   const offered = draw.chance(0.5) ? offers(draw, snapshot) : [];
@@ -57,6 +58,7 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
     ]),
     ...mixed,
     ...(restarts && drawnRestarts(inner)),
+    ...(isEvictable && inner % 4 > 0 && { restarts: 'evictable' as const }),
     ...(openable.length > 0 && { openable }),
     ...(draw.chance(0.35) && { reserve: drawnReserve(snapshot, inner) }),
     ...(hasGpus && draw.chance(0.2) && { gpuHeadroom: { cpu: 1 } }),
@@ -142,9 +144,10 @@ function withGpus(draw: Random, { nodes, workloads, ...rest }: Snapshot): Snapsh
   };
 }
 
-function withRestarts(draw: Random, snapshot: Snapshot): Snapshot {
+function withRestarts(draw: Random, snapshot: Snapshot, isEvictable: boolean): Snapshot {
+  const marks = isEvictable && { restartGroup: 'db', restarts: 'evictable' as const };
   const workloads = snapshot.workloads.map((workload) =>
-    draw.chance(0.5) ? { ...workload, mode: 'recreate' as const } : workload,
+    draw.chance(0.5) ? { ...workload, mode: 'recreate' as const, ...marks } : workload,
   );
   return { ...snapshot, workloads };
 }

@@ -20,7 +20,7 @@ export interface Setbacks {
 /** @param groupOf the name of a node's group, or nothing if uneven zones do it no harm */
 export function setbacksOf(
   given: Snapshot,
-  plan: Pick<Plan, 'slots' | 'options' | 'returnable' | 'reserve' | 'heldNodes'>,
+  plan: Pick<Plan, 'slots' | 'options' | 'returnable'>,
   groupOf: (node: Node) => string | undefined,
 ): Setbacks {
   const snapshot = inForce(given, plan.options, targetNodes(plan));
