@@ -1,0 +1,68 @@
+/**
+ * `npm run bench -- charts [FIRST_SEED]`: clusters of common charts and databases, beside a model of Karpenter, with
+ * and without the search for a safe placement. bench/results/charts.md has the method.
+ */
+import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { toSnapshot } from '../client/library.ts';
+import { setbacksOf } from '../src/model/check/setbacks.ts';
+import { withDefaults } from '../src/model/options/defaults.ts';
+import type { Plan } from '../src/model/plan.ts';
+import { nodesToRemove } from '../src/model/scheduling/removable.ts';
+import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
+import { runStrategy } from '../src/solver/run-strategy.ts';
+import { checked, draft, prepare } from '../src/solver/solve.ts';
+import { printRow } from './fleets/measure.ts';
+import { OUTSIDE_DATA } from './outside-data.ts';
+
+const generator = realpathSync(join(OUTSIDE_DATA, '../fleets/addons.mjs'));
+const { cluster, dump, drained, PEERS } = await import(pathToFileURL(generator).href);
+const engine = createEngine(loadHighsNode);
+const first = Number(process.argv[2] ?? 1);
+
+async function timed<Result>(work: () => Result | Promise<Result>): Promise<[Result, number]> {
+  const before = process.cpuUsage();
+  const result = await work();
+  const { user, system } = process.cpuUsage(before);
+  return [result, Math.round((user + system) / 1000)];
+}
+
+async function measure(seed: number, words: string[]): Promise<Record<string, number>> {
+  const made = cluster(24, seed, words);
+  const peer = drained(made, PEERS['Karpenter, deleting nodes only']);
+  const { snapshot } = toSnapshot(dump(made), { estimatePrices: true });
+  const prepared = await prepare(snapshot, withDefaults(snapshot, { restarts: 'evictable' }), 'bench');
+  const { problem, strategy, resolved } = prepared;
+  const [run, searchMs] = await timed(() => runStrategy(problem, strategy, resolved.workLimit, engine));
+  // Only `auto` looks for a safe placement, so another name turns that off.
+  const [plain, plainMs] = await timed(() =>
+    draft({ ...prepared, resolved: { ...resolved, strategy: 'search' } }, run),
+  );
+  const [safe, safeMs] = await timed(() => draft(prepared, run));
+  const [{ plan, rejected }, checkMs] = await timed(() => checked(snapshot, resolved, strategy, safe));
+  if (rejected.length > 0 || plan.cost.after !== plain.cost.after)
+    throw new Error(`seed ${seed}: a wrong plan`);
+  const lost = (each: Plan): number => setbacksOf(snapshot, each, () => undefined).preferences.length;
+  return {
+    nodes: snapshot.nodes.length - nodesToRemove(plan).length,
+    peerNodes: peer.nodes,
+    moves: plan.objective.moves,
+    peerEvictions: peer.evictions,
+    lost: lost(plan),
+    lostWithout: lost(plain),
+    cpuMs: searchMs + safeMs + checkMs,
+    cpuMsWithout: searchMs + plainMs + checkMs,
+  };
+}
+
+for (const words of ['data karpenter', 'data untidy karpenter']) {
+  const totals: Record<string, number> = {};
+  for (let seed = first; seed < first + 10; seed++) {
+    const row = await measure(seed, words.split(' '));
+    for (const [name, value] of Object.entries(row)) totals[name] = (totals[name] ?? 0) + value;
+    if (seed === first) printRow('cluster', 'seed', ...Object.keys(row));
+    printRow(words, seed, ...Object.values(row));
+  }
+  printRow(words, 'all', ...Object.values(totals));
+}
