@@ -149,3 +149,10 @@ test('a new node need not be safer than the one that it replaces', async () => {
   const plan = await planOf(snapshot, { openable, reserve: { nodeLoss: true } });
   expect(plan.cost.after).toBe('1.6');
 });
+
+test('the headline names the reserve where the pods of a node would fit elsewhere', async () => {
+  const large = ['a2', 'a3'].map((on) => deployment(`svc-${on}`, [on], { spec: sized({ cpu: '2700m' }) }));
+  const web = deployment('web', ['a1', 'a1', 'a1'], { spec: sized({ cpu: '500m' }) });
+  const { headline } = await report(cluster(['a1', 'a2', 'a3'], web, ...large));
+  expect(headline).toContain('the reserve for rollouts and node loss, or a placement rule, keeps 1 of 3');
+});

@@ -156,6 +156,12 @@ rules:
     verbs:
       - list
   - apiGroups:
+      - batch
+    resources:
+      - cronjobs
+    verbs:
+      - list
+  - apiGroups:
       - argoproj.io
     resources:
       - rollouts

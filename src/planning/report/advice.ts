@@ -104,7 +104,10 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
       : 'every node is protected from removal';
   const open = unsettled(plan);
   if (open) return open;
-  const [[kind, { length }]] = [...Map.groupBy(free, (reason) => reason.kind)].sort(
+  // If some node's pods would fit, a lack of room on the others is not the reason.
+  const isReserved = plan.binding.includes('reserve') && free.some(({ kind }) => kind === 'other');
+  const telling = free.filter(({ kind }) => !isReserved || kind !== 'no-room');
+  const [[kind, { length }]] = [...Map.groupBy(telling, (reason) => reason.kind)].sort(
     (a, b) => b[1].length - a[1].length,
   );
   const whole =
@@ -115,8 +118,7 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
         : `all ${free.length} removable nodes`;
   const some = length === free.length ? whole : `${length} of ${free.length} removable nodes`;
   if (KEEPERS[kind]) return `${KEEPERS[kind]} ${some}`;
-  if (kind === 'no-room' && !plan.binding.includes('reserve'))
-    return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
+  if (kind === 'no-room') return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
   if (plan.options.reserve)
     return `the reserve for rollouts and node loss, or a placement rule, keeps ${some}`;
   return `the placement rules and the cost of moves keep ${some}`;
