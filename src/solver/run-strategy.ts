@@ -68,12 +68,12 @@ export async function nextStep(
 
 /** Judges the plan of a strategy that ignores the reserve and pending pods by its end state, and cuts it down. */
 function byEndState(problem: Problem, step: StepResult, before?: Run): StepResult {
-  const holdsNodes = keepsRoom(problem) && !problem.target && !step.missing;
-  if (!problem.reserve && !holdsNodes) return step;
-  const { schedule: part } = (holdsNodes ? withinFinalRules : withinReserve)(problem, step.best);
-  const rival = before?.best ?? (holdsNodes ? EMPTY_SCHEDULE : undefined);
-  const best =
-    rival && (holdsNodes || part !== step.best) && isPreferred(problem, rival, part) ? rival : part;
+  const isDictated = problem.target !== undefined || step.missing !== undefined;
+  if (!problem.reserve && (isDictated || !keepsRoom(problem))) return step;
+  const { schedule: part } = (isDictated ? withinReserve : withinFinalRules)(problem, step.best);
+  const found = part !== step.best && before && isPreferred(problem, before.best, part) ? before.best : part;
+  // The empty nodes that a plan needs can cost more than it saves.
+  const best = !isDictated && isPreferred(problem, EMPTY_SCHEDULE, found) ? EMPTY_SCHEDULE : found;
   const bounds = boundsWithFinalRules(problem, step);
   const proved = isProved(levelsOf(problem, scoreOf(problem, best)), bounds);
   return { ...step, best, bounds, proved };

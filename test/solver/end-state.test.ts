@@ -3,6 +3,7 @@ import { checkPlan } from '../../src/model/check/index.ts';
 import type { Options, ResolvedOptions } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { allFeatures } from '../generate/all-features.ts';
 import { TYPE } from '../generate/bill.ts';
 import { planOf } from './planned.ts';
 
@@ -30,6 +31,12 @@ test.each(['auto', 'search', 'heuristic', 'exact'] as const)(
     expect(plan.binding).toContain('keepRoom');
   },
 );
+
+test('a strategy that ignores the reserve does not raise the bill for its spare nodes', async () => {
+  const { snapshot, options } = allFeatures(201_624, 'tiny');
+  const { bill } = await planOf(snapshot, { ...options, strategy: 'exact' }, engine);
+  expect(Number(bill?.whole?.saved)).toBeGreaterThanOrEqual(0);
+});
 
 test('a pending pod shares a new node instead of holding an old one', async () => {
   const larger = [{ ...openable[0], allocatable: { cpu: 17 } }];
