@@ -93,18 +93,18 @@ const WorkloadSize = z
   .strictObject({ pods: z.int().min(0), requests: Resources.describe('Of one pod.') })
   .meta({ id: 'WorkloadSize' });
 
-export const WorkloadChange = z
+export const WhatIfWorkload = z
   .strictObject({
     workload: Sentence.describe('Its kind, namespace and name.'),
     before: WorkloadSize,
     after: WorkloadSize,
     refused: z.int().min(0).describe('New pods that no node helps, such as those beyond a quota.'),
   })
-  .meta({ id: 'WorkloadChange' });
+  .meta({ id: 'WhatIfWorkload' });
 
 export const WhatIfFacts = z
   .strictObject({
-    workloads: z.array(WorkloadChange).meta({ maxItems: LIMITS.workloads }),
+    workloads: z.array(WhatIfWorkload).meta({ maxItems: LIMITS.workloads }),
     dependsOnOrder: z
       .boolean()
       .describe('Whether some order of rollouts and scheduling leaves a pod without room.'),

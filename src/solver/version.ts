@@ -1,2 +1,2 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.2.0+674d53e560b1';
+export const SOLVER_VERSION = '0.2.0+10b622fbcd67';

@@ -1,7 +1,7 @@
 /** The public format of a report. The terminal summary, Markdown, HTML and the page are views of it. */
 
 import { z } from 'zod';
-import { WorkloadChange } from '../../model/cluster-facts.ts';
+import { WhatIfWorkload } from '../../model/cluster-facts.ts';
 import { Restarts } from '../../model/options/restarts.ts';
 import { Plan } from '../../model/plan.ts';
 import { RESIZE_SOURCES } from '../../model/resizes.ts';
@@ -282,7 +282,7 @@ const room = {
 
 const WorkloadCost = z
   .strictObject({
-    ...WorkloadChange.shape,
+    ...WhatIfWorkload.shape,
     monthlyCost: z.strictObject({ before: Amount.optional(), after: Amount.optional() }).meta({
       id: 'RequestCost',
       description:
