@@ -63,14 +63,17 @@ export const failures: Cases = {
   },
 
   async '413 points to the command'(page) {
-    const snapshot = example('hand/snapshot');
-    snapshot.workloads[2].replicas = Array.from({ length: 18_000 }, (_, i) => ({
-      node: 'n3',
-      name: String(i).padEnd(250, 'x'),
-      movable: false,
-      movableReason: 'x'.repeat(200),
-    }));
-    await upload(page, 'large.json', snapshot);
+    // A mock of the refusal, since the browser would take minutes over a body beyond the server's limit.
+    await page.route('**/v1/**', (route) =>
+      route.request().method() === 'POST'
+        ? route.fulfill({
+            status: 413,
+            contentType: 'application/problem+json',
+            json: { type: '/docs/problems#body-too-large', title: 'Body too large', status: 413 },
+          })
+        : route.fallback(),
+    );
+    await upload(page, 'large.json', example('hand/snapshot'));
     await see(page.getByRole('alert'), /too large.*restow plan FILE -o html/s);
   },
 

@@ -52,14 +52,19 @@ export async function successorRefusal(
       ? confinementLoss(original, admitted)
       : undefined;
   } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
-    if (error.isNamespaceTerminating || INCONCLUSIVE.test(error.message)) return undefined;
-    // A webhook without dry-run support cannot be asked.
-    if ([404, 409].includes(error.status) || error.message.includes('does not support dry run'))
-      return undefined;
-    if (error.isPassing && !error.isWebhookFailure) throw error;
-    return error.message;
+    return refusalIn(error);
   }
+}
+
+/** @throws an error that is no answer of the API server, or one that will pass */
+function refusalIn(error: unknown): string | undefined {
+  if (!(error instanceof ApiError)) throw error;
+  if (error.isNamespaceTerminating || INCONCLUSIVE.test(error.message)) return undefined;
+  // A webhook without dry-run support cannot be asked.
+  if ([404, 409].includes(error.status) || error.message.includes('does not support dry run'))
+    return undefined;
+  if (error.isPassing && !error.isWebhookFailure) throw error;
+  return error.message;
 }
 
 function successorOf(original: Pod, { spec }: StatefulSet, controller: Group['controller']): Pod {

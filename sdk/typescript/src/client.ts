@@ -11,7 +11,6 @@ import type {
   PlanRequest,
   Report,
   ReportRequest,
-  RequestForm,
 } from './generated/types.gen.ts';
 import { createTransport, sleep, type TransportOptions } from './transport.ts';
 
@@ -41,7 +40,9 @@ export interface ReportOptions extends Omit<WaitOptions, 'onProgress'> {
 type FileContent = string | Uint8Array | Blob;
 
 /** Files as they were saved, gzipped or not. */
-export type Files = { dump: FileContent } & { [Name in Exclude<keyof RequestForm, 'options'>]?: FileContent };
+export type Files = { dump: FileContent } & Partial<
+  Record<'prices' | 'catalog' | 'usage' | 'add' | 'network' | 'config', FileContent>
+>;
 
 /** Planning settings and a job's fields, by their names in a request. */
 export type Settings = Pick<

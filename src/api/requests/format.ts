@@ -53,7 +53,10 @@ const RELEASED_FIELDS = {
   prices: z.unknown().optional().describe(FILES.prices),
   catalog: z.unknown().optional().describe(FILES.catalog),
   add: z.string().optional().describe(ADD),
-  addNamespace,
+  addNamespace: z
+    .string()
+    .optional()
+    .describe(addNamespace.description ?? ''),
   ...conversion,
   estimatePrices: z.boolean().optional().describe('Estimate the prices that are not given. Default true.'),
   ...{ allowRecreate, rightSize, spot, arm },
@@ -130,7 +133,7 @@ function parameter(name: string, field: z.ZodType): z.ZodType {
       ? [z.enum(['true', 'false'])]
       : def.type === 'enum'
         ? [z.enum(def.entries)]
-        : [z.string().max(10_000), FORMS[name] ?? FORMS[def.type]];
+        : [z.string(), FORMS[name] ?? FORMS[def.type]];
   const description = [about.replace(/(?<=\.) [A-Z].*/s, ''), form].filter(Boolean).join(' ');
   return text.optional().openapi({ param: { name, in: 'query' }, description });
 }

@@ -18,7 +18,7 @@ export interface ReserveDemand {
   /** Whether a controller replaces its replicas, [workload]. */
   readonly rescheduled: readonly boolean[];
   /**
-   * By node: the workloads that its loss leaves with a Pending pod before the plan. A node that is empty then has
+   * By node: the workloads that its loss leaves with a Pending pod before the plan. A new node has
    * those of all nodes, so that it can replace any of them.
    */
   readonly exempt: ReadonlyMap<number, ReadonlySet<number>>;
@@ -40,8 +40,8 @@ export function reserveDemand(indexed: IndexedSnapshot, options: ReserveOptions)
     .filter((node) => losable[node])
     .map((node) => [node, workloadsOf(before.pendingAfterLoss(node))] as const);
   const anywhere = new Set(exempt.flatMap(([, some]) => [...some]));
-  const inherited = nodes.flatMap(({ hosted }, node) =>
-    hosted === 0 && losable[node] ? [[node, anywhere] as const] : [],
+  const inherited = nodes.flatMap(({ hosted, billedWhenEmpty }, node) =>
+    hosted === 0 && !billedWhenEmpty && losable[node] ? [[node, anywhere] as const] : [],
   );
   return {
     rollouts: rollouts ? before.rolling.filter((w) => isCovered(w) && before.canSurge(w)) : [],

@@ -5,6 +5,8 @@ import { SNAPSHOT_SENT } from '../../../client/metrics/counters.ts';
 import { metricsText } from '../../../src/network/metrics-text.ts';
 
 test('an agent that has never uploaded reports the time 0, so that its alert fires', async () => {
+  // Other tests in this process may have uploaded.
+  SNAPSHOT_SENT.value = undefined;
   const stop = new AbortController();
   const said: string[] = [];
   const kube = { get: () => Promise.reject(new Error('forbidden')) } as unknown as Kube;
