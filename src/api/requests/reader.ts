@@ -76,7 +76,7 @@ export function requestReader<
     const sent = isSnapshot ? { snapshot: validate(document, readSnapshot).snapshot } : document;
     if (!isRecord(sent)) return validate(sent, readQuestion) as never;
     refuseMisspelt(sent, known);
-    const { fields, options, notices } = combine(sent, parameters);
+    const { fields, options, notices } = combine(withoutUnset(sent), parameters);
     const pick = (keep: (name: string) => boolean): JsonRecord =>
       Object.fromEntries(Object.entries(fields).filter(([name]) => keep(name)));
     const own = pick((name) => name in ownFields);
@@ -129,6 +129,15 @@ function isPlainUpload({ req }: Context<AppEnv>, { json }: RequestBody): boolean
   } catch {
     return true;
   }
+}
+
+/** Generated Java clients send these lists and maps empty when they are not set. */
+const EMPTY_IF_UNSET = ['labels', 'pools', 'openable', 'target'];
+
+function withoutUnset(body: JsonRecord): JsonRecord {
+  const isUnset = ([name, value]: [string, unknown]): boolean =>
+    EMPTY_IF_UNSET.includes(name) && typeof value === 'object' && Object.keys(value ?? [0]).length === 0;
+  return Object.fromEntries(Object.entries(body).filter((entry) => !isUnset(entry)));
 }
 
 /** Suggests the setting that an unknown field stands for. The readers of snapshots and dumps know only their own. */
