@@ -70,6 +70,7 @@ test.each([
 test.each([
   ['whose only data is local', database({ hasClaim: false })],
   ['of an operator, whose only data is local', database({ owner: OPERATOR, hasClaim: false })],
+  ['with a data volume in an emptyDir', database({ volumes: [{ name: 'data-1', emptyDir: {} }] })],
   ['that run to completion', database({ owner: OPERATOR, spec: { restartPolicy: 'Never' } })],
   ['of which one is not Ready', database({ first: { status: { conditions: [] } } })],
 ])('pods %s stay', async (_, objects) => {
@@ -85,6 +86,7 @@ test.each([
   ['spilo-role', 'master', true],
   ['app.kubernetes.io/component', 'master', true],
   ['isMaster', 'true', true],
+  ['openbao-active', 'true', true],
   ['cnpg.io/instanceRole', 'replica', false],
   ['branch', 'master', false],
 ])('the label %s=%s keeps a pod: %s', (key, value, stays) => {

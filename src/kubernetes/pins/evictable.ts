@@ -4,8 +4,10 @@ import type { ClusterPod } from '../pods/pod.ts';
 import type { Reason } from './reasons.ts';
 
 const ROLE_KEY = /(role|component)$/i;
-const PRIMARY_ROLE = /^(primary|master|leader)$/i;
-const PRIMARY_FLAG = /(^|\/)((is-?)?(primary|master|leader)|vault-active)$/i;
+const PRIMARY_ROLE = /^(primary|master|(standby[-_])?leader)$/i;
+const PRIMARY_FLAG = /(^|\/)((is-?)?(primary|master|leader)|(vault|openbao)-active)$/i;
+/** An emptyDir with such a name holds a database's files or a runner's job, whatever the pod's claims hold. */
+const NO_SCRATCH = /^(data|work)(dir|space)?([-_]|$)/;
 
 /** Whether labels mark the member that takes a database's writes, as operators and charts set them. */
 export function isPrimary(labels: Iterable<readonly [string, string]>): boolean {
@@ -43,9 +45,11 @@ export function withEvictable(
 }
 
 function isWaivable({ code, isFixed }: Reason, pod: ClusterPod, keepsEmptyDirs: boolean): boolean {
-  const hasClaim = pod.volumes.some(({ kind }) => kind === 'claim');
-  if (code === 'empty-dir') return hasClaim && !keepsEmptyDirs;
+  const isOnClaim =
+    pod.volumes.some(({ kind }) => kind === 'claim') &&
+    !pod.emptyDirNames?.some((name) => NO_SCRATCH.test(name));
+  if (code === 'empty-dir') return isOnClaim && !keepsEmptyDirs;
   // A pod that runs to completion, such as a CI runner, would lose its work.
   const isService = (pod.object.claimed.at('spec').at('restartPolicy').text() || 'Always') === 'Always';
-  return code === 'owner-unknown' && !isFixed && isService && (hasClaim || pod.emptyDirs === 0);
+  return code === 'owner-unknown' && !isFixed && isService && (isOnClaim || pod.emptyDirs === 0);
 }
