@@ -31,6 +31,17 @@ export interface Change extends Pace {
 export const AT_ONCE: Pace = { maxUnavailable: Infinity, maxSurge: -Infinity };
 const WORKLOAD_KINDS = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|ReplicationController|Job|Pod)$/;
 
+/** What custom resources with a pod template call their replicas. */
+const COUNT_FIELDS = [
+  'instances',
+  'numberOfInstances',
+  'replicaCount',
+  'minRunners',
+  'members',
+  'size',
+  'count',
+];
+
 export const isBound = (pod: JsonRecord): boolean => Boolean(recordAt(pod, 'spec')['nodeName']);
 
 export function containersOf(pod: unknown): JsonRecord[] {
@@ -86,10 +97,13 @@ function operatedChange(
     );
   const running = pods.filter(isBound);
   const template = { metadata: { labels: { ...moreLabels, ...labels } }, spec };
-  const isSame = running.every((pod) =>
-    containersOf(template).every((wanted) =>
-      containersOf(pod).some((one) => amountsOf(one) === amountsOf(wanted)),
-    ),
+  const selected = Object.entries(recordAt(spec, 'nodeSelector'));
+  const isSame = running.every(
+    (pod) =>
+      selected.every(([label, value]) => recordAt(pod, 'spec', 'nodeSelector')[label] === value) &&
+      containersOf(template).every((wanted) =>
+        containersOf(pod).some((one) => amountsOf(one) === amountsOf(wanted)),
+      ),
   );
   const kept = isSame && running.length <= replicas ? running.length : 0;
   return { key, manifest, template, oldTemplate: undefined, replicas, pods, kept, ...AT_ONCE };
@@ -103,9 +117,11 @@ function wholeNumber(count: unknown, key: string): number {
 /** A manifest without a count keeps the present one. An autoscaler restores today's count, within its limits. */
 function replicasOf(manifest: JsonRecord, objects: Objects): number {
   const key = keyOf(manifest);
-  const { replicas, parallelism, completions, suspend } = recordAt(manifest, 'spec');
+  const spec = recordAt(manifest, 'spec');
+  const { replicas, parallelism, completions, suspend } = spec;
+  const custom = COUNT_FIELDS.map((field) => spec[field]).find((each) => typeof each === 'number');
   const present = recordAt(objects.today(key), 'spec')['replicas'];
-  const count = wholeNumber(replicas ?? parallelism ?? present ?? 1, key);
+  const count = wholeNumber(replicas ?? parallelism ?? custom ?? present ?? 1, key);
   const [hpa, keda] = ['HorizontalPodAutoscaler', 'ScaledObject'].map((kind) =>
     objects.all(kind, namespaceOf(manifest)).find((scaler) => {
       const { kind: target = 'Deployment', name } = recordAt(scaler, 'spec', 'scaleTargetRef');

@@ -58,9 +58,15 @@ const postgres: Operator = (name, spec) => {
     { labelSelector: { matchLabels: labels }, topologyKey: topologyKey || 'kubernetes.io/hostname' },
   ];
   const isApart = enablePodAntiAffinity !== false && podAntiAffinityType === 'required';
+  const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+  const terms = [
+    ...(isApart ? apart : []),
+    ...recordsIn(recordAt(rest, 'additionalPodAntiAffinity')[required]),
+  ];
   const affinity = {
     nodeAffinity,
-    ...(isApart && { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: apart } }),
+    podAffinity: rest['additionalPodAffinity'],
+    ...(terms.length > 0 && { podAntiAffinity: { [required]: terms } }),
   };
   const pod = podSpec('postgres', spec['resources'], { ...spec, ...rest, affinity });
   return [{ replicas: spec['instances'] ?? 1, labels, spec: pod }];
@@ -71,12 +77,13 @@ function strimziPods(
   container: string,
   part: JsonRecord,
   replicas = part['replicas'],
+  moreLabels: JsonRecord = {},
 ): OperatedPods {
   const pod = recordAt(part, 'template', 'pod');
   return {
     replicas,
     labels,
-    moreLabels: recordAt(pod, 'metadata', 'labels'),
+    moreLabels: { ...recordAt(pod, 'metadata', 'labels'), ...moreLabels },
     spec: podSpec(container, part['resources'], pod),
   };
 }
@@ -94,6 +101,11 @@ function strimzi(suffix: string, replicas: number): Operator {
 
 const clusterOfPool = (pool: JsonRecord): unknown =>
   recordAt(pool, 'metadata', 'labels')['strimzi.io/cluster'];
+
+const kafkaLabels = (cluster: unknown): JsonRecord => ({
+  'strimzi.io/cluster': cluster,
+  'strimzi.io/kind': 'Kafka',
+});
 
 const kafka: Operator = (name, spec, resource, objects) => {
   const hasPools = objects
@@ -113,7 +125,9 @@ const kafka: Operator = (name, spec, resource, objects) => {
   const operator = strimziPods(labelsOf('entity-operator'), '', entity, 1);
   const helpers = Object.entries({ cruiseControl: 'cruise-control', kafkaExporter: 'kafka-exporter' });
   return [
-    ...servers.map((part) => strimziPods(labelsOf(part), part, recordAt(spec, part))),
+    ...servers.map((part) =>
+      strimziPods(labelsOf(part), part, recordAt(spec, part), undefined, kafkaLabels(name)),
+    ),
     ...(containers.length > 0 ? [{ ...operator, spec: { ...operator.spec, containers } }] : []),
     ...helpers.flatMap(([field, part]) =>
       spec[field] ? strimziPods(labelsOf(part), part, recordAt(spec, field), 1) : [],
@@ -121,12 +135,18 @@ const kafka: Operator = (name, spec, resource, objects) => {
   ];
 };
 
-/** A pool inherits the resources and the template that it does not state. */
+/** A pool inherits the resources and the parts of the template that it does not state. */
 const kafkaPool: Operator = (name, spec, resource, objects) => {
   const cluster = clusterOfPool(resource);
   const inherited = recordAt(objects.named('Kafka', cluster, namespaceOf(resource)), 'spec', 'kafka');
   const labels = { 'strimzi.io/name': `${cluster}-kafka`, 'strimzi.io/pool-name': name };
-  return [strimziPods(labels, 'kafka', { ...inherited, ...spec })];
+  const template = { ...recordAt(inherited, 'template'), ...recordAt(spec, 'template') };
+  const roles = ['broker', 'controller'].map((role) => [
+    `strimzi.io/${role}-role`,
+    String([spec['roles']].flat().includes(role)),
+  ]);
+  const moreLabels = { ...kafkaLabels(cluster), ...Object.fromEntries(roles) };
+  return [strimziPods(labels, 'kafka', { ...inherited, ...spec, template }, undefined, moreLabels)];
 };
 
 const OPERATORS = new Map<string, Operator>([
@@ -155,8 +175,9 @@ const INERT =
   /(Policy|Template|Runtime|Definition|Class|Config|Configuration|Profile|Topic|^CronJob|^NodePool|^Instrumentation)$/;
 /** Kinds that start pods even if their spec names none. */
 const STARTING =
-  /(Cluster|Collector|Job|^HelmRelease|^HelmChart|^Kustomization|^Application|^ApplicationSet)$/;
-const SIZE_FIELDS = /^(replicas|replicaCount|instances|members|nodeSets|image|podTemplate)$/;
+  /(Agent|Cluster|Collector|Job|^HelmRelease|^HelmChart|^Kustomization|^Application|^ApplicationSet)$/;
+const SIZE_FIELDS =
+  /^(replicas|replicaCount|instances|numberOfInstances|members|nodeSets|image|podTemplate)$/;
 
 /** Whether a resource without a pod template looks as if an operator starts pods for it. */
 export function mayStartPods(resource: JsonRecord): boolean {
