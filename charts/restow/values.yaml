@@ -99,6 +99,8 @@ server:
   database:
     existingSecret: ''
     key: url
+    # A Secret with the database's CA under the key ca.crt. The server then verifies its certificate.
+    caSecret: ''
   # The default is 2 with a database, and 1 without.
   replicas: null
   extraArgs: []

@@ -22,10 +22,28 @@ export function databaseName(url: string): string {
   );
 }
 
+/** Gives `sslmode` the meanings that it has for psql. The driver's own differ. */
+export function withLibpqModes(url: string): string {
+  const isAmbiguous = /[?&]sslmode=(prefer|require|verify-ca)(&|$)/.test(url);
+  return isAmbiguous && !url.includes('uselibpqcompat=') ? `${url}&uselibpqcompat=true` : url;
+}
+
+/** Without `sslmode`, psql tries TLS and the driver does not. */
+export function isUnencryptedByDefault(url: string, env: NodeJS.ProcessEnv = process.env): boolean {
+  const isLocal = /^(localhost|127\.[\d.]+|\[::1\]|%2F.*|)$/i.test(URL.parse(url)?.hostname ?? '');
+  return !isLocal && !env['PGSSLMODE'] && !/[?&]ssl(mode|rootcert)?=/.test(url);
+}
+
+/** A server has several pools for one URL. */
+const warned = new Set<string>();
+
 /** Connections open on demand, and a broken one is replaced. */
 export function createPool(url: string, max: number): pg.Pool {
+  if (isUnencryptedByDefault(url) && !warned.has(url))
+    console.warn('Warning: the database URL has no sslmode, so the connection is not encrypted.');
+  warned.add(url);
   const pool = new pg.Pool({
-    connectionString: url,
+    connectionString: withLibpqModes(url),
     application_name: 'restow',
     max,
     keepAlive: true,

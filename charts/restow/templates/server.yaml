@@ -33,6 +33,9 @@ spec:
       {{- $env := $server.env | default list }}
       {{- if $database }}
       {{- $env = append $env (dict "name" "RESTOW_DATABASE_URL" "valueFrom" (dict "secretKeyRef" (dict "name" $database "key" ($server.database.key | default "url")))) }}
+      {{- if $server.database.caSecret }}
+      {{- $env = concat (list (dict "name" "PGSSLMODE" "value" "verify-full") (dict "name" "NODE_EXTRA_CA_CERTS" "value" "/database-ca/ca.crt")) $env }}
+      {{- end }}
       # A replica answers its open requests for up to 55 seconds.
       terminationGracePeriodSeconds: 75
       topologySpreadConstraints:
@@ -49,8 +52,13 @@ spec:
           env: {{ toJson $env }}
           ports: [{ name: http, containerPort: 8787 }]
           resources: {{ toJson $server.resources }}
-          volumeMounts: [{{ if not $database }}{ name: data, mountPath: /data }, {{ end }}{ name: tmp, mountPath: /tmp }]
-      volumes: [{ name: tmp, emptyDir: {} }]
+          volumeMounts: [{{ if not $database }}{ name: data, mountPath: /data }, {{ else if $server.database.caSecret }}{ name: database-ca, mountPath: /database-ca, readOnly: true }, {{ end }}{ name: tmp, mountPath: /tmp }]
+      volumes:
+        - { name: tmp, emptyDir: {} }
+        {{- if and $database $server.database.caSecret }}
+        - name: database-ca
+          secret: { secretName: {{ quote $server.database.caSecret }}, items: [{ key: ca.crt, path: ca.crt }] }
+        {{- end }}
 {{- if $database }}
 ---
 apiVersion: policy/v1
