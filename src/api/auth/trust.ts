@@ -6,9 +6,11 @@ import { PlainName } from '../../model/values/names.ts';
 const Text = z.string().min(1);
 const Name = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'expected lowercase letters, digits and dashes');
 
+const Pattern = Text.regex(/^[^*]*\*?$/, 'a * may only come last');
+
 const Rule = z.strictObject({
   claims: z
-    .record(z.string(), z.union([Text, z.boolean(), z.array(Text).min(1)]))
+    .record(z.string(), z.union([Pattern, z.boolean(), z.array(Pattern).min(1)]))
     .refine((claims) => Object.keys(claims).length > 0, 'expected at least one claim'),
   tenant: Name,
   scopes: z.array(z.enum(['read', 'plan', 'approve', 'execute', 'admin'])).min(1),
@@ -65,17 +67,29 @@ export function applyRules(
   { name, nameClaim, rules }: TrustedIssuer,
   { email, ...claims }: Record<string, unknown>,
 ): { id: string; access?: Omit<z.infer<typeof Rule>, 'claims'> } {
-  // At some issuers, anybody can enter any address.
-  if (String(claims['email_verified']) === 'true') claims['email'] = email;
+  // At some issuers, anybody can enter any address. Entra ID says in `xms_edov` that it is verified.
+  if (String(claims['email_verified'] ?? claims['xms_edov']) === 'true') claims['email'] = email;
   const id = `${name}:${[claims[nameClaim ?? 'email'], claims['sub']].find((each) => each && typeof each === 'string')}`;
   const rule = rules.find((each) =>
     Object.entries(each.claims).every(([claim, wanted]) =>
-      [wanted].flat().some((pattern) => [claims[claim]].flat().some((value) => matches(pattern, value))),
+      [wanted]
+        .flat()
+        .some((pattern) => [claimAt(claims, claim)].flat().some((value) => matches(pattern, value))),
     ),
   );
   if (!rule) return { id };
   const { tenant, scopes, deployments } = rule;
   return { id, access: { tenant, scopes: [...new Set(['read' as const, ...scopes])], deployments } };
+}
+
+/** A claim's name may itself have dots, as in `kubernetes.io.namespace`, so the longest name is tried first. */
+function claimAt(claims: unknown, path: string): unknown {
+  if (typeof claims !== 'object' || claims === null) return undefined;
+  const [name, value] =
+    Object.entries(claims)
+      .filter(([key]) => path === key || path.startsWith(`${key}.`))
+      .sort(([a], [b]) => b.length - a.length)[0] ?? [];
+  return name === undefined || name === path ? value : claimAt(value, path.slice(name.length + 1));
 }
 
 function matches(pattern: string | boolean, value: unknown): boolean {
