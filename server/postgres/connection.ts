@@ -29,7 +29,7 @@ export function withLibpqModes(url: string): string {
 }
 
 /** Without `sslmode`, psql tries TLS and the driver does not. */
-export function isUnencryptedByDefault(url: string, env: NodeJS.ProcessEnv = process.env): boolean {
+export function isUnencryptedByDefault(url: string, env: Partial<NodeJS.ProcessEnv> = process.env): boolean {
   const isLocal = /^(localhost|127\.[\d.]+|\[::1\]|%2F.*|)$/i.test(URL.parse(url)?.hostname ?? '');
   return !isLocal && !env['PGSSLMODE'] && !/[?&]ssl(mode|rootcert)?=/.test(url);
 }
