@@ -30,10 +30,18 @@ type Choice = Parameters<typeof weighsPreferences>[0];
  * fields, the spelling of amounts, and whether unnamed replicas are counted or listed. Default names (currency,
  * namespace, location) and both directions of a latency are written out. Other defaults and fields without effect
  * are omitted. The result is a valid snapshot, and its own normal form.
- * @param options decide whether preferences are kept: without a price they have no effect
+ * @param options decide whether preferences are kept: a plan's `snapshotDigest` covers them only if they have a price
  */
 export function canonicalSnapshot(snapshot: Snapshot, options: Choice = {}): Snapshot {
-  const isPreferring = weighsPreferences(options);
+  return normalForm(snapshot, weighsPreferences(options));
+}
+
+/** The normal form that is solved and stored. Preferences without a price decide among plans of equal cost. */
+export function canonicalWithPreferences(snapshot: Snapshot): Snapshot {
+  return normalForm(snapshot, true);
+}
+
+function normalForm(snapshot: Snapshot, isPreferring: boolean): Snapshot {
   const amounts = new AmountTexts();
   const rules = Object.entries(snapshot.resources ?? {}).filter(([, { transient }]) => !transient);
   const latency = canonicalLatency(snapshot.latency);
@@ -90,7 +98,7 @@ export function questionDigest<Resolved extends Choice>(
   options: Resolved,
   solverVersion: string,
 ): Promise<string> {
-  return questionDigestOf(canonicalText(snapshot, options), options, solverVersion);
+  return questionDigestOf(JSON.stringify(canonicalWithPreferences(snapshot)), options, solverVersion);
 }
 
 /** The same from the snapshot's canonical text. */

@@ -4,7 +4,12 @@
  */
 
 import { totalOf } from '../model/bill/statement.ts';
-import { canonicalSnapshot, questionDigest, questionDigestOf, sha256 } from '../model/canonical.ts';
+import {
+  canonicalWithPreferences,
+  questionDigest,
+  questionDigestOf,
+  snapshotDigest,
+} from '../model/canonical.ts';
 import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
 import { withReasons } from '../model/check/unreached.ts';
@@ -131,7 +136,7 @@ async function solveUnchecked(
   const shouldStop =
     onProgress && (async (run: Run) => (await onProgress(progressOf(problem, run))) === 'stop');
   const run = await runStrategy(problem, strategy, resolved.workLimit, engine, shouldStop);
-  const canonical = prepared.canonical ?? canonicalSnapshot(snapshot, options);
+  const canonical = prepared.canonical ?? canonicalWithPreferences(snapshot);
   if (run.isInterrupted) {
     prepared.resolved = { ...resolved, workLimit: run.work };
     prepared.identity.questionDigest = await questionDigest(canonical, prepared.resolved, solverVersion);
@@ -162,7 +167,7 @@ export async function prepare(
   options: Options,
   solverVersion: string,
 ): Promise<Prepared> {
-  const canonical = canonicalSnapshot(snapshot, options);
+  const canonical = canonicalWithPreferences(snapshot);
   const resolved = resolveOptions(canonical, options);
   const identity = await identityOf(canonical, resolved, solverVersion);
   const strategy = resolved.makeRoom ? noSearch : strategyFor(resolved.strategy);
@@ -174,13 +179,10 @@ async function identityOf(
   resolved: ResolvedOptions,
   solverVersion: string,
 ): Promise<Identity> {
-  const text = JSON.stringify(canonical);
   return {
     ...(canonical.clusterId && { clusterId: canonical.clusterId }),
-    snapshotDigest: await sha256(
-      canonical.clusterId ? JSON.stringify({ ...canonical, clusterId: undefined }) : text,
-    ),
-    questionDigest: await questionDigestOf(text, resolved, solverVersion),
+    snapshotDigest: await snapshotDigest(canonical, resolved),
+    questionDigest: await questionDigestOf(JSON.stringify(canonical), resolved, solverVersion),
     solverVersion,
   };
 }
@@ -266,7 +268,7 @@ function withNeededWitnesses(
 
 /** The empty plan, which is always valid. The bounds of a strategy whose plan was rejected are not trusted. */
 function emptyPlan(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, rejected: Violation[]): Plan {
-  const canonical = canonicalSnapshot(snapshot, resolved);
+  const canonical = canonicalWithPreferences(snapshot);
   const problem = problemOf(canonical, resolved);
   const { strategy, work, snapshotDigest, questionDigest, solverVersion } = plan;
   const bounds = trivialBounds(problem);

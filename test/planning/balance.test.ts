@@ -67,6 +67,24 @@ test('soft spreads survive, with one node left in each zone', async () => {
   expect(warnings.map(({ code }) => code)).not.toContain('spread-lost');
 });
 
+test('a preference without a price picks the target, and so belongs to the question', async () => {
+  const withWish = (wanted: string) => {
+    const preference = { matchExpressions: [{ key: HOST, operator: 'In', values: [wanted] }] };
+    const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 50, preference }] };
+    return cluster(
+      SIX.slice(0, 4),
+      statefulSet('ledger', SIX.slice(0, 3), { spec: SMALL }),
+      deployment('plain', ['a4'], { spec: SMALL }),
+      deployment('wishing', ['a4'], { spec: { ...SMALL, affinity: { nodeAffinity } } }),
+    );
+  };
+  const plans = await Promise.all(SIX.slice(0, 3).map((wanted) => planOf(withWish(wanted))));
+  const targets = plans.map(({ placement }) => placement.find(({ workload }) => workload === 'shop/wishing'));
+  expect(targets.map((target) => target?.nodes)).toEqual([{ a1: 1 }, { a2: 1 }, { a3: 1 }]);
+  expect(new Set(plans.map(({ questionDigest }) => questionDigest)).size).toBe(3);
+  expect(new Set(plans.map(({ snapshotDigest }) => snapshotDigest)).size).toBe(1);
+});
+
 test('six replicas end as three and three', async () => {
   const plan = await planOf(cluster(SIX, deployment('web', SIX, { spec: sized({ cpu: '300m' }) })));
   expect(Object.values(plan.placement[0].nodes)).toEqual([3, 3]);

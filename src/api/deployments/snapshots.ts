@@ -1,6 +1,6 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { canonicalSnapshot, sha256 } from '../../model/canonical.ts';
+import { canonicalText, canonicalWithPreferences, sha256 } from '../../model/canonical.ts';
 import { issueWords } from '../../model/input/issue-words.ts';
 import { totalReplicas } from '../../model/replicas/placement.ts';
 import { Snapshot } from '../../model/snapshot.ts';
@@ -193,9 +193,9 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   const upload = await reader.read(context, service);
   const { snapshot } = upload.request;
   requireCapacity(service, snapshot);
-  const canonical = canonicalSnapshot(snapshot);
-  const digest = await sha256(JSON.stringify(canonical));
-  // Reports need the alternatives, which are no part of the digest.
+  const canonical = canonicalWithPreferences(snapshot);
+  const digest = await sha256(canonicalText(snapshot));
+  // Plans need the preferences, and reports the alternatives. Neither is part of the digest.
   const json = JSON.stringify({ ...canonical, alternatives: snapshot.alternatives });
   const row: NewSnapshot = {
     id: drawId('snp', service),

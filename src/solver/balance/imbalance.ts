@@ -3,10 +3,11 @@ import { inForce } from '../../model/options/in-force.ts';
 import type { ResolvedOptions } from '../../model/options.ts';
 import { runningWorkloads } from '../../model/problem/groups.ts';
 import type { Preferences } from '../../model/problem/objective-terms.ts';
-import { preferencesOf } from '../../model/problem/preferences.ts';
+import { preferencesOf, preferredKeys } from '../../model/problem/preferences.ts';
 import type { Problem } from '../../model/problem.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import { byName } from '../../model/replicas/placement.ts';
+import { preferredTerms } from '../../model/scheduling/node-selection.ts';
 import type { Node, Snapshot, Workload } from '../../model/snapshot.ts';
 import { PodPreferenceCounts } from '../pod-preferences.ts';
 
@@ -39,7 +40,9 @@ class Pairs {
 /** The measure of a placement, kept up to date as replicas move. All terms are integers. */
 export class Imbalance {
   readonly #problem: Problem;
+  /** The cost of missed node preferences, [class][node], and the class of each group. */
   readonly #places: Float64Array;
+  readonly #placesRow: Int32Array;
   readonly #pods: PodPreferenceCounts;
   /** Nodes of one group and price in one zone share a number, [node]. */
   readonly #zonalGroup: readonly number[];
@@ -63,11 +66,19 @@ export class Imbalance {
     const nodes = snapshot.nodes.toSorted((a, b) => byName(a.name, b.name));
     const running = runningWorkloads(snapshot);
     const scale = { price: BigInt(COST.preference), weight: 0n };
-    const { places, pods } = preferencesOf(nodes, running, problem, problem, 1n, scale) as Preferences;
+    // The problem's classes ignore preferences that have no price.
+    const wishes = running.map(({ workload }) =>
+      JSON.stringify([preferredTerms(workload), preferredKeys(workload), workload.tolerations]),
+    );
+    const classes = new Map([...new Set(wishes)].map((key, index) => [key, index]));
+    const arrivalClass = problem.groupWorkload.map((workload) => classes.get(wishes[workload]) as number);
+    const arrivals = { arrivalClass, arrivable: new Uint8Array(classes.size * nodes.length) };
+    const { places, pods } = preferencesOf(nodes, running, problem, arrivals, 1n, scale) as Preferences;
     const groups = nodes.map(zonalGroupOf);
     const numbers = new Map(groups.map((key, node) => [key, node]));
     this.#problem = problem;
     this.#places = places;
+    this.#placesRow = arrivalClass;
     this.#pods = new PodPreferenceCounts(problem, pods);
     this.#zonalGroup = groups.map((key) => numbers.get(key) as number);
     this.#memory = nodes.map(({ allocatable }) => bytesIn(allocatable));
@@ -94,7 +105,7 @@ export class Imbalance {
   }
 
   #host(group: number, node: number, by: 1 | -1): void {
-    const { groupWorkload, arrivalClass, nodes, location, locations, kept } = this.#problem;
+    const { groupWorkload, nodes, location, locations, kept } = this.#problem;
     const workload = groupWorkload[group];
     const share = this.#memory[node] ? Math.round((100 * this.#limit[workload]) / this.#memory[node]) : 0;
     const wasEmpty = this.#hosted[node] === 0;
@@ -105,7 +116,7 @@ export class Imbalance {
     this.#limits[node] += by * share;
     this.#sum +=
       overcommitment(this.#limits[node]) +
-      by * this.#places[arrivalClass[group] * nodes + node] +
+      by * this.#places[this.#placesRow[group] * nodes + node] +
       COST.replicasOnNode * this.#onNode.change(workload * nodes + node, by) +
       COST.replicasInZone * this.#inZone.change(workload * locations + location[node], by) +
       (this.#lacksRequests[workload] ? COST.withoutRequests * this.#unrequested.change(node, by) : 0);
