@@ -1,7 +1,7 @@
 /**
  * `npm run test:rules [-- RULE…]`: mutation testing of the checker. On a copy of src/ and test/, each rule in turn is
  * disabled. Both its unit tests and the comparison with the second replay must then fail. With all rules
- * enabled they must pass.
+ * enabled the unit tests must pass; `test:properties` shows that the comparison does.
  */
 import { execFile } from 'node:child_process';
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
@@ -18,9 +18,11 @@ const RESERVE_SUITES = ['test/solver/reserve.test.ts', 'test/model/check/reserve
 /** Nor does it know these rules. */
 const ROOM_RULES: readonly (Rule | undefined)[] = ['room', 'device-capacity', 'gpu-headroom'];
 const ROOM_SUITES = ['test/model/check/room.test.ts'];
+const UNIT_TESTS = 'test/model/check';
 function suitesFor(rule: Rule | undefined): string[] {
+  if (rule === undefined) return [UNIT_TESTS];
   if (ROOM_RULES.includes(rule)) return ROOM_SUITES;
-  return rule === 'reserve' ? RESERVE_SUITES : ['test/model/check', COMPARISON];
+  return rule === 'reserve' ? RESERVE_SUITES : [UNIT_TESTS, COMPARISON];
 }
 /** Without RESTOW_LONG, only every tenth rule is tried. Which ones changes with every change of the model or solver. */
 const SAMPLE_EVERY = 10;
@@ -109,9 +111,8 @@ async function work(): Promise<void> {
     const [whole, counts] = await Promise.all([baseline, countsWithout(rule)]);
     for (const [i, { numTotalTests, numFailedTests }] of counts.entries()) {
       // The number of tests must be unchanged, because a file that fails to load proves nothing.
-      const ok =
-        numFailedTests > 0 &&
-        (rule === 'reserve' || ROOM_RULES.includes(rule) || numTotalTests === whole[i].numTotalTests);
+      const isWhole = suitesFor(rule)[i] !== UNIT_TESTS || numTotalTests === whole[0].numTotalTests;
+      const ok = numFailedTests > 0 && isWhole;
       report(ok, `without ${rule}, ${suitesFor(rule)[i]}: ${numFailedTests} of ${numTotalTests} tests fail`);
     }
   }

@@ -1,6 +1,6 @@
 /**
  * `npm run test:all [-- SUITE…]` runs every suite on a seeded sample, as CI does; `npm run test:long` runs the full
- * counts. Any other argument goes to vitest alone. The last line is `N passed, N failed`.
+ * counts. Any other argument goes to vitest alone. The last line is `N passed, N failed`, in test cases.
  */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
@@ -46,6 +46,16 @@ const INDEPENDENT = [
 /** Runs alone and last, because CI builds its programs meanwhile. */
 const LAST = ['test:cluster'];
 const SUITES = [...ALONE, ...SHARING, ...INDEPENDENT, ...LAST];
+/** The parallel jobs of the workflow for pull requests. `user` has the rest, so no suite is left out. */
+const GROUPS: Record<string, string[]> = {
+  unit: ['check', 'test'],
+  properties: ['test:properties', 'test:rules'],
+  solver: ['test:brute', 'test:fuzz', 'test:oracle'],
+  service: ['suite postgres', 'test:api', 'test:faults', 'test:serve', 'test:compatible'],
+  clients: ['test:clients', 'test:generators', 'test:sdk', 'suite languages'],
+  cluster: LAST,
+};
+GROUPS['user'] = SUITES.filter((suite) => !Object.values(GROUPS).flat().includes(suite));
 
 /** Arguments for a long run. All suites also see RESTOW_LONG. */
 const LONG_ARGUMENTS: Partial<Record<string, string[]>> = {
@@ -55,11 +65,14 @@ const LONG_ARGUMENTS: Partial<Record<string, string[]>> = {
 };
 /** Scripts without a count of their own: each is one test. */
 const UNCOUNTED = new Set(['check', 'demo']);
+/** These count drawn instances, requests or compared operations. Each is one test, and its samples stand apart. */
+const SAMPLING = new Set(['test:api', 'test:brute', 'test:compatible', 'test:fuzz', 'test:oracle']);
 
 interface Result {
   suite: string;
   passed: number;
   failed: number;
+  samples: number;
   seconds: number;
 }
 
@@ -67,7 +80,10 @@ interface Result {
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '../node_modules/.cache/compiled');
 
 const isLong = process.argv.includes('--long');
-const names = process.argv.slice(2).filter((argument) => argument !== '--long');
+const names = process.argv
+  .slice(2)
+  .filter((argument) => argument !== '--long')
+  .flatMap((name) => (Object.hasOwn(GROUPS, name) ? GROUPS[name] : [name]));
 
 /** @param isConcurrent holds the output back until the suite ends, to keep it together */
 async function run(suite: string, args: readonly string[], isConcurrent = false): Promise<Result> {
@@ -98,7 +114,16 @@ async function run(suite: string, args: readonly string[], isConcurrent = false)
   const passed = UNCOUNTED.has(suite) ? Number(status === 0) : count('passed');
   // A crash, or a suite that ran nothing, is a failure too.
   const failed = count('failed') || Number(status !== 0 || passed === 0);
-  return { suite, passed, failed, seconds: Math.round((performance.now() - started) / 1000) };
+  const seconds = Math.round((performance.now() - started) / 1000);
+  return SAMPLING.has(suite)
+    ? {
+        suite,
+        passed: Number(!failed),
+        failed: Number(failed > 0),
+        samples: passed + count('failed'),
+        seconds,
+      }
+    : { suite, passed, failed, samples: 0, seconds };
 }
 
 const results: Result[] = [];
@@ -126,7 +151,8 @@ else {
 }
 
 console.table(results);
-console.log(`${Math.round(process.uptime())} seconds in all`);
-const total = (key: 'passed' | 'failed'): number => results.reduce((sum, result) => sum + result[key], 0);
+const total = (key: 'passed' | 'failed' | 'samples'): number =>
+  results.reduce((sum, result) => sum + result[key], 0);
+console.log(`${Math.round(process.uptime())} seconds and ${total('samples')} samples in all`);
 console.log(`${total('passed')} passed, ${total('failed')} failed`);
 process.exitCode = total('failed') > 0 ? 1 : 0;
