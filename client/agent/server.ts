@@ -21,8 +21,15 @@ interface Answer {
 /**
  * The agent's HTTP server: probes, `/metrics`, `/status`, `/report` and the scheduler extender.
  * @param token required as `/extender/TOKEN/VERB`, because kube-scheduler cannot send headers
+ * @param host the address to listen on; without it, every interface
  */
-export function serve(kube: Kube, port: number, say: (line: string) => void, token?: string): Server {
+export function serve(
+  kube: Kube,
+  port: number,
+  say: (line: string) => void,
+  token?: string,
+  host?: string,
+): Server {
   const extender = new Extender(kube);
   const server = createServer(async (request, response) => {
     const {
@@ -35,7 +42,7 @@ export function serve(kube: Kube, port: number, say: (line: string) => void, tok
     });
     response.writeHead(status, { 'Content-Type': type }).end(body);
   });
-  return server.listen(port);
+  return server.listen(port, host);
 }
 
 async function answer(

@@ -9,13 +9,18 @@ import { sayCluster } from '../cluster/source.ts';
 import { watchCluster } from '../cluster/watch-cache.ts';
 import { Election } from '../execute/journal/election.ts';
 import { keepReopening } from '../execute/nodes/emptied.ts';
-import { readFlags } from '../terminal/flags.ts';
+import { readFlags, UsageError } from '../terminal/flags.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { untilStopped } from '../terminal/stopped.ts';
 import type { Command } from './command.ts';
 import { cleanupOf, SWEEPER_FLAGS, SWEEPER_HELP } from './sweep.ts';
 
-const FLAGS = { ...SWEEPER_FLAGS, config: { type: 'string' }, port: { type: 'string' } } as const;
+const FLAGS = {
+  ...SWEEPER_FLAGS,
+  config: { type: 'string' },
+  port: { type: 'string' },
+  host: { type: 'string' },
+} as const;
 const PORT = 8080;
 const SWEEP_MS = 10_000;
 
@@ -27,10 +32,12 @@ Serves /status, /report, /metrics, /healthz, /readyz and the scheduler extender 
 
   --config FILE        mode and policy; a service's key is in RESTOW_API_KEY or RESTOW_API_KEY_FILE. Without a file, only the sweeper runs
   --port N             the port to listen on (${PORT})
+  --host ADDRESS       the address to listen on (every interface)
 ${SWEEPER_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
+    if (values.host === '') throw new UsageError('--host is empty');
     const config = values.config === undefined ? undefined : agentConfig(values.config);
     const kube = new Kube(values);
     const { say } = terminal;
@@ -40,7 +47,7 @@ ${SWEEPER_HELP}`,
     const token = terminal.env['RESTOW_EXTENDER_TOKEN'] || undefined;
     if (token === undefined)
       say('Warning: RESTOW_EXTENDER_TOKEN is not set, so the scheduler extender is unauthenticated');
-    const server = serve(kube, wholeNumber('--port', values.port) ?? PORT, say, token);
+    const server = serve(kube, wholeNumber('--port', values.port) ?? PORT, say, token, values.host);
     await once(server, 'listening');
     const namespaces = values.namespaces?.split(',') ?? config?.policy.namespaces;
     // In report mode the agent has no permission to release pods.

@@ -24,7 +24,9 @@ ${OUTPUT_HELP}`,
     sayCluster(kube, terminal);
     const journal = await Journal.read(kube);
     const agent = await agentStatus(kube);
-    const agentText = agent ? `\n${statusText(agent, Date.now())}` : '';
+    const agentText = agent
+      ? `\n${statusText(agent, Date.now())}`
+      : 'No agent has reported in this cluster\n';
     if (journal === undefined) {
       terminal.out(format({ ...(agent && { agent }) }, () => `No run in progress\n${agentText}`));
       return 0;

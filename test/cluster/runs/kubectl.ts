@@ -104,7 +104,7 @@ async function fromPlanToVerify(kubectl: Kubectl, cluster: Cluster): Promise<str
     // There is no terminal to confirm on.
     [`restow apply ${file}`, 1, /not confirmed; pass --yes/],
     [`restow apply ${file} --yes`, 0, /Done/],
-    ['restow status', 0, /No run in progress/],
+    ['restow status', 0, /No run in progress\nNo agent has reported/],
     [`restow check ${file}`, 1, /The plan breaks/],
     [`restow verify ${file}`, 1, /missed[\s\S]*dear +empty, still billed/],
   ]);
