@@ -25,7 +25,16 @@ import {
   SAVING,
   type WorkloadReasons,
 } from './explanation.ts';
-import { type Context, contextOf, findReasons, type Optimum, type Reasons } from './find-reasons.ts';
+import {
+  type Context,
+  contextOf,
+  findReasons,
+  type Optimum,
+  type Reasons,
+  sufficientLifts,
+} from './find-reasons.ts';
+import type { Obstacle } from './lift-rule.ts';
+import { liftRule } from './lift-rules.ts';
 import { inWords } from './messages.ts';
 import { findRelaxations } from './relaxations.ts';
 import { WhatIfSolver } from './what-if-solver.ts';
@@ -137,6 +146,12 @@ async function reasonsFor(
       await answer(inquiry, context, optimum);
     }
   }
+  const emptied = nodes.filter(({ state }) => state === 'emptied').map(({ node }) => node);
+  const exchanges = emptied.length > 0 ? unchanged.filter(isExchange) : [];
+  for (const [at, inquiry] of exchanges.entries()) {
+    solver.limit = Math.floor((workForReasons - solver.spent) / (exchanges.length - at));
+    if (solver.limit > 0) await addWhatKeepsAnother(inquiry, emptied, context);
+  }
   const demand = requested && demandReasons(nodesToEmpty, requested);
   const price = money(billOf(plan).after);
   const relaxations = await findRelaxations(
@@ -163,6 +178,30 @@ async function answer(inquiry: Inquiry, context: Context, optimum: Optimum): Pro
   Object.assign(entry, { reasons: inWords(request, demand, inquiry.found), proved, rulesProved });
   if (proved) delete entry.limitReached;
   else entry.limitReached = solver.limit <= 0 || solver.hasSkippedProof;
+}
+
+/** Whether the node can be emptied, but the bill would not fall. */
+function isExchange({ demand, found }: Inquiry): boolean {
+  return (
+    demand.kind === 'empty' && found?.obstacles.length === 0 && !!found.saving && !found.saving.movePrice
+  );
+}
+
+/** A node that can go only in place of another has no obstacle of its own. The rules that keep one of them do. */
+async function addWhatKeepsAnother(
+  { entry, demand }: Inquiry,
+  emptied: readonly string[],
+  context: Context,
+): Promise<void> {
+  const saving = entry.reasons?.at(-1);
+  if (demand.kind !== 'empty' || !saving) return;
+  const ways = await sufficientLifts(context, {
+    kind: 'empty',
+    nodes: [...demand.nodes, ...emptied].sort(byName),
+  });
+  const words = ({ rule, subject }: Obstacle): string => liftRule(rule).words(context.question, subject);
+  if (ways.length > 0)
+    saving.message += `, since another node then stays. Both can go without one of these: ${ways.map((way) => way.map(words).join(' and ')).join('; ')}`;
 }
 
 /** The plan's objective, as the baseline for comparisons. */

@@ -172,6 +172,28 @@ async function findObstacles(
   return { obstacles: obstacles.filter((one) => all.some((other) => isSame(one, other))), proved: sure };
 }
 
+/**
+ * Up to two separate sets of obstacles, each of which blocks the demand. A plan was found without each set, but
+ * nothing proves that it is needed.
+ */
+export async function sufficientLifts(
+  { question: request, asker: solver, obstacles }: Context,
+  demand: Demand,
+): Promise<Obstacle[][]> {
+  const suffices = async (lifted: readonly Obstacle[]): Promise<'yes' | 'no'> =>
+    (await solver.can(lift(request, lifted), demand)).verdict === 'yes' ? 'yes' : 'no';
+  const sets: Obstacle[][] = [];
+  if ((await suffices([])) === 'yes') return sets;
+  for (let left = obstacles; sets.length < 2 && (await suffices(left)) === 'yes'; ) {
+    const { needed } = await minimal(left, suffices);
+    // Once the work is spent, every test fails, and the set is as large as it began.
+    if (needed.length === 0 || solver.limit <= 0) break;
+    sets.push(needed);
+    left = left.filter((one) => !needed.includes(one));
+  }
+  return sets;
+}
+
 /** Up to this size, every subset of the obstacles is tested. Above it, only those with one element less. */
 const MAX_EXHAUSTIVE = 4;
 

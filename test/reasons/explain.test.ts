@@ -477,3 +477,22 @@ test('a relaxation counts only if its plan reaches minimumSaving', async () => {
   // b may go to n3 and a to n2: 10 saved; with d free as well 10 still, so no step is worth anything.
   expect(await steps({ plan: '11' })).toEqual([]);
 });
+
+test('a node that can go only in place of another names the rules that keep one of them', async () => {
+  const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
+  const requests = { cpu: '100m' };
+  const snapshot: Snapshot = {
+    nodes: names.map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 4 } })),
+    workloads: [
+      { name: 'typha', requests, hostPorts: [{ hostPort: 5473 }], replicas: { n1: 1, n2: 1 } },
+      ...names.map((name) => ({ name: `on-${name}`, requests, replicas: { [name]: 1 } })),
+    ],
+  };
+  const { nodes } = await ask(snapshot, { reserve: { nodeLoss: true } });
+  const kept = nodes.filter(({ state }) => state === 'kept');
+  expect(kept).toHaveLength(3);
+  for (const { reasons } of kept)
+    expect(reasons?.at(-1)?.message).toMatch(
+      /another node then stays.*\(reserve\); default\/typha needs host port 5473/,
+    );
+});
