@@ -28,6 +28,7 @@ const PROPERTIES = [
   'test/server/{job-faults,server}.test.ts',
   'test/workloads/draw-workload.test.ts',
   'test/web/report.test.ts',
+  'test/client/cli/first-screen.test.ts',
 ];
 
 const ON_NODE = {

@@ -8,7 +8,7 @@ import { roomOf } from '../../src/planning/report/room.ts';
 import { withManifests } from '../../src/planning/report/what-if.ts';
 import { isLikelyMistake } from '../../src/planning/report/wording.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
-import { movedUnprotected, ofMoved, protectionWarnings } from '../../src/planning/unprotected.ts';
+import { movedUnprotected, protectionWarnings } from '../../src/planning/unprotected.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { connect } from '../cluster/source.ts';
 import { withConfig } from '../input/settings-file.ts';
@@ -22,10 +22,12 @@ import { Search } from '../planning/progress.ts';
 import { ASK_HELP, sayWarnings } from '../planning/question.ts';
 import { readRequest } from '../planning/request.ts';
 import { reportRenderer } from '../report/formats.ts';
+import { SCREEN_LINES, screenAdvice, screenTop } from '../terminal/first-screen.ts';
 import { flagHelp, UsageError } from '../terminal/flags.ts';
 import { formatOf } from '../terminal/format.ts';
 import { warner, widthOf } from '../terminal/layout.ts';
 import { adviceSummary, keptNodes, planNotes, planSummary } from '../terminal/plan-summary.ts';
+import { savingCurve } from '../terminal/plan-table.ts';
 import { optionsOf, reasonsOf } from '../terminal/question-arguments.ts';
 import { reasonsTable } from '../terminal/reasons-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -135,7 +137,7 @@ async function runPlan(
     const unprotected = movedUnprotected(request.snapshot.alternatives?.unprotected, answer);
     sayWarnings({ warnings: protectionWarnings(unprotected) }, terminal, true);
   }
-  sayInputWarnings(solved, terminal, isTable && values.output !== 'wide');
+  if (!isTable || values.output === 'wide') sayWarnings({ warnings: inputWarnings(request) }, terminal);
   return values.add && withManifests(roomOf(answer), solved).verdict !== 'fits' ? 1 : 0;
 }
 
@@ -147,16 +149,6 @@ async function withCluster(report: Report, values: PlanValues): Promise<Report> 
     ...report,
     facts: [`Cluster: ${values.output === 'markdown' ? `\`${title}\`` : title}.`, ...report.facts],
   };
-}
-
-function sayInputWarnings({ request, plan: answer }: Solved, terminal: Terminal, isBrief: boolean): void {
-  const all = inputWarnings(request);
-  // If nothing moves, any warning may be the reason.
-  sayWarnings(
-    { warnings: isBrief && answer.slots.length > 0 ? ofMoved(all, answer) : all },
-    terminal,
-    isBrief,
-  );
 }
 
 function sayMistakes({ warnings }: Plan, terminal: Terminal): void {
@@ -189,21 +181,35 @@ async function printSummary(
   },
 ): Promise<void> {
   const width = widthOf(terminal);
+  const { first } = answers;
   const isWide = values.output === 'wide';
   const print = (text: string): unknown => text && terminal.out(`\n${text}`);
-  // With nothing to save, the headline names the step that does, so it waits for the steps.
-  const early = values.explain || answers.first.plan.slots.length > 0 ? undefined : await answers.report();
-  terminal.out(planSummary(early ?? answers.first, width, isWide));
-  sayMistakes(answers.first.plan, terminal);
+  const next = (report: Report): string => nextCommands(argv, values, report, width);
+  // With nothing to move, the next command is that of a step, so the screen waits for the steps.
+  const early = values.explain || first.plan.slots.length > 0 ? undefined : await answers.report();
+  const room = SCREEN_LINES - next(early ?? first).split('\n').length;
+  const top = screenTop(first, width, room);
+  if (isWide) {
+    terminal.out(planSummary(early ?? first, width));
+    sayMistakes(first.plan, terminal);
+  } else {
+    for (const { text, isOfInput } of top) isOfInput ? terminal.say(text) : terminal.out(`${text}\n`);
+    print(
+      savingCurve(first.plan)
+        .map((line) => `${line}\n`)
+        .join(''),
+    );
+  }
   if (values.explain) {
-    print(keptNodes(answers.first));
+    print(keptNodes(first));
     print(reasonsTable(await answers.explain(TERMINAL_EXPLAIN_LIMIT)));
   } else {
     const report = early ?? (await answers.report());
-    print(adviceSummary(report, width, isWide));
-    print(nextCommands(argv, values, report, width));
+    if (isWide) print(adviceSummary(report, width));
+    else terminal.out(`${screenAdvice(report, width, room - top.length).join('\n')}\n`);
+    print(next(report));
   }
-  if (!isWide) print(planNotes(answers.first, width));
+  if (isWide) print(planNotes(first, width));
 }
 
 /** Runs the command in memory. @param read the text of each FILE */

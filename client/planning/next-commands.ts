@@ -1,3 +1,4 @@
+import { runMessage } from '../../src/planning/report/advice.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { withoutCredentials } from '../cluster/prometheus.ts';
 import { pricesFileOf } from '../input/settings-file.ts';
@@ -8,11 +9,12 @@ import type { PlanValues } from './arguments.ts';
 export function nextCommands(
   argv: readonly string[],
   values: PlanValues,
-  { next }: Report,
+  report: Report,
   width: number,
 ): string {
+  const { next } = report;
   const text = (message: string, ...commands: string[][]): string =>
-    `${[labelled('Next', `${message}:`, width), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
+    `${[labelled('Next:', `${message}:`, width, 6), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
   const words = next.command.split(' ');
   if (next.action === 'plan-cluster' || next.action === 'deploy') return text(next.message, words);
   // URLs may carry passwords.
@@ -21,7 +23,7 @@ export function nextCommands(
   if (next.action === 'patch')
     return text(next.message, [...again.filter((arg) => arg !== '--right-size'), ...words.slice(2)]);
   if (next.action === 'save-plan' && values.out !== undefined)
-    return `${labelled('Next', `${next.message.replace('save the plan and ', '').replace('its moves', "the plan's moves")}.`, width)}\n`;
+    return `${labelled('Next:', `${runMessage('save-plan', report, true)}.`, width, 6)}\n`;
   if (next.action !== 'apply') return text(next.message, [...again, ...words.slice(2)]);
   const source = { ...values, prices: pricesFileOf(values) };
   const shared = (['kubeconfig', 'context', 'config', 'prices', 'network'] as const).flatMap((flag) =>
@@ -30,5 +32,5 @@ export function nextCommands(
   const apply = ['restow', 'apply', values.out ?? 'plan.json', ...shared, ...words.slice(3)];
   return values.out === undefined
     ? text(next.message, [...again, '--out', 'plan.json'], apply)
-    : text(next.message.replace('save the plan and apply it', 'apply the plan'), apply);
+    : text(runMessage('apply', report, true), apply);
 }

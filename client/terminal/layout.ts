@@ -1,9 +1,9 @@
 import wrapAnsi from 'wrap-ansi';
-import { someOf } from '../../src/planning/report/wording.ts';
+import type { ReportWarning } from '../../src/planning/report/format.ts';
+import { sameWarnings } from '../../src/planning/report/wording.ts';
 import type { Terminal } from './terminal.ts';
 
 const LABEL_WIDTH = 10;
-const STANDALONE: readonly string[] = ['input', 'catalog', 'unsupported', 'what-if'];
 
 export function widthOf({ columns, env }: Terminal): number {
   return Math.max(40, columns || Number(env['COLUMNS']) || 80);
@@ -17,21 +17,9 @@ export function labelled(label: string, text: string, width: number, indent = LA
   );
 }
 
-/** One message for each code. */
-export function condensed(warnings: readonly { code: string; subject: string; message: string }[]): string[] {
-  return [...Map.groupBy(warnings, ({ code }) => code).values()].flatMap((group) => {
-    const [{ subject, message }] = group;
-    if (group.length === 1) return message;
-    // These are sentences of their own, which have only their origin in common.
-    if (STANDALONE.includes(group[0].code)) return group.map((each) => each.message);
-    if (!message.startsWith(`${subject}: `)) return `${message} (${group.length - 1} more like this)`;
-    return (
-      someOf(
-        group.map((each) => each.subject),
-        group[0].code === 'partial-dump' ? 400 : 70,
-      ) + message.slice(subject.length)
-    );
-  });
+/** One message for all warnings that differ only in their subject. */
+export function condensed(warnings: readonly ReportWarning[]): string[] {
+  return sameWarnings(warnings, 70).map(({ message }) => message);
 }
 
 /** A command that can be pasted into a shell, continued over lines where it is too wide. */

@@ -1,7 +1,6 @@
-/** A report as the terminal shows it. */
+/** A report in full, for `-o wide`. */
 
 import { isItemized } from '../../src/model/bill/statement.ts';
-import type { Plan } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
 import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
@@ -10,33 +9,30 @@ import { reserveCostText, resilienceText } from '../../src/planning/report/resil
 import { gpuText, roomOfferText } from '../../src/planning/report/room.ts';
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
-  change,
   details,
   disruption,
+  freesText,
   groupChangeText,
   groupTitle,
   hasEstimatedTraffic,
-  isLikelyMistake,
   pendingLines,
   percent,
   remedyText,
   requestChangeText,
+  requestedText,
   roughly,
   someOf,
   statedResources,
   status,
   utilizationColumns,
 } from '../../src/planning/report/wording.ts';
-import { isProtectionWarning, ofMoved } from '../../src/planning/unprotected.ts';
-import { condensed, labelled } from './layout.ts';
-import { costLine, planDetails, savingCurve } from './plan-table.ts';
+import { isProtectionWarning } from '../../src/planning/unprotected.ts';
+import { screenAdvice, screenTop } from './first-screen.ts';
+import { labelled } from './layout.ts';
+import { costLine, planDetails } from './plan-table.ts';
 import { textTable } from './text-table.ts';
 
-const MOVES_SHOWN = 8;
-const GROUP_CHANGES_SHOWN = 3;
-const CHANGES_SHOWN = 3;
-const PENDING_SHOWN = 5;
-const BLOCKERS_SHOWN = 3;
+const ALL = Number.POSITIVE_INFINITY;
 
 type Line = readonly [label: string, text: string | false];
 
@@ -48,23 +44,17 @@ function asText(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** The headline, the cluster and the plan. @param isWide list every node group, node, move and warning */
-export function planSummary(report: Report, width: number, isWide: boolean): string {
+/** The headline, the cluster and the plan. @param isWide false gives the top of the first screen */
+export function planSummary(report: Report, width: number, isWide = true): string {
+  if (!isWide) return asText(screenTop(report, width).map(({ text }) => text));
   const { headline, plan, nodes, nodesToRemove, cluster } = report;
   const { before } = cluster;
   const list = (names: readonly string[]): string =>
-    names.length === 0
-      ? ''
-      : `${counted(names.length, 'nodes')}: ${someOf(names, isWide ? Number.POSITIVE_INFINITY : width - 32)}`;
+    names.length === 0 ? '' : `${counted(names.length, 'nodes')}: ${someOf(names, ALL)}`;
   const unpriced = nodes.filter(({ pricePerHour }) => pricePerHour === undefined).map(({ name }) => name);
   const controlPlane = nodes.filter(({ isControlPlane }) => isControlPlane).length;
-  const requested = statedResources(report)
-    .map(({ name, field }) => `${name} ${change(cluster, (side) => side[field])} %`)
-    .join(', ');
+  const requested = requestedText(report);
   const unprotected = report.warnings.filter(isProtectionWarning);
-  const waiting = pendingLines(plan, isWide ? Number.POSITIVE_INFINITY : 40);
-  const hidden = isWide ? 0 : waiting.length - PENDING_SHOWN;
-  const pending = hidden > 0 ? [...waiting.slice(0, PENDING_SHOWN), `${hidden} more with -o wide`] : waiting;
   const head = render(
     [
       [
@@ -77,21 +67,12 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
       ],
       ['Remove', !plan.options.makeRoom && (list(nodesToRemove) || 'no nodes')],
       ['Add', list((plan.opened ?? []).map(({ node }) => node))],
-      ['Groups', groupChangesText(report.groupChanges, isWide)],
-      [
-        'Moves',
-        plan.slots.length > 0 &&
-          `${disruption(plan)}${isWide || fewMoves(plan, width) ? '' : '; -o wide lists them'}`,
-      ],
+      ['Groups', groupChangesText(report.groupChanges)],
+      ['Moves', plan.slots.length > 0 && disruption(plan)],
       ['GPUs', gpuText(cluster)],
-      ...pending.map((text, i): Line => [i === 0 ? 'Pending' : '', text]),
-      ...(isWide ? unprotected.map(({ message }) => message) : condensed(unprotected)).map(
-        (text): Line => ['Caution', text],
-      ),
-      [
-        'Room',
-        !plan.options.makeRoom && resilienceText(report.resilience, isWide ? Number.POSITIVE_INFINITY : 24),
-      ],
+      ...pendingLines(plan, ALL).map((text, i): Line => [i === 0 ? 'Pending' : '', text]),
+      ...unprotected.map(({ message }): Line => ['Caution', message]),
+      ['Room', !plan.options.makeRoom && resilienceText(report.resilience, ALL)],
       ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
       ['Status', status(plan)],
       ...details(plan),
@@ -103,16 +84,11 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
     ],
     width,
   );
-  const rest = isWide
-    ? [groupTable(report), planDetails(plan)]
-    : [fewMoves(plan, width), asText(savingCurve(plan))];
-  return [`${labelled('', headline, width, 0)}\n`, head, ...rest].filter(Boolean).join('\n');
+  return [`${labelled('', headline, width, 0)}\n`, head, groupTable(report), planDetails(plan)].join('\n');
 }
 
-function groupChangesText(changes: readonly GroupChange[] = [], isWide = false): string {
-  const shown = isWide ? changes : changes.slice(0, GROUP_CHANGES_SHOWN);
-  const rest = changes.length - shown.length;
-  return [...shown.map(groupChangeText), ...(rest > 0 ? [`${rest} more with -o wide`] : [])].join('; ');
+function groupChangesText(changes: readonly GroupChange[] = []): string {
+  return changes.map(groupChangeText).join('; ');
 }
 
 function groupTable({ cluster, currency, nodes }: Report): string {
@@ -124,39 +100,24 @@ function groupTable({ cluster, currency, nodes }: Report): string {
   return asText(textTable([['Group', ...Object.keys(columns)], ...rows]));
 }
 
-/** The moves, if they are few and fit the width. */
-function fewMoves({ slots }: Plan, width: number): string {
-  const rows = slots.flatMap(({ moves }, i) =>
-    moves.map(({ workload, from, to }) => [`${i + 1}`, workload, from, to]),
-  );
-  if (rows.length === 0 || rows.length > MOVES_SHOWN) return '';
-  const lines = textTable([['Slot', 'Workload', 'From', 'To'], ...rows]);
-  return lines.every((line) => line.length <= width) ? asText(lines) : '';
-}
-
-/** The further steps, and what keeps the other nodes. */
-export function adviceSummary(report: Report, width: number, isWide: boolean): string {
+/** The further steps, and what keeps the other nodes. @param isWide false gives them as on the first screen */
+export function adviceSummary(report: Report, width: number, isWide = true): string {
+  if (!isWide) return asText(screenAdvice(report, width));
   const { blockers, currency } = report;
-  const shown = isWide ? blockers : blockers.slice(0, BLOCKERS_SHOWN);
-  const lines = shown.map(
-    (blocker, i): Line => [i === 0 ? 'Blockers' : '', blockerText(blocker, currency, isWide)],
+  const lines = blockers.map(
+    (blocker, i): Line => [i === 0 ? 'Blockers' : '', blockerText(blocker, currency)],
   );
   const reserve: Line = ['Reserve', reserveCostText(report)];
   return [
-    stepsTable(report, width, isWide),
+    stepsTable(report, width),
     render([['More', moreMovesText(report)], ['Room', roomOfferText(report)], reserve, ...lines], width),
   ]
     .filter(Boolean)
     .join('\n');
 }
 
-function stepsTable({ steps, currency }: Report, width: number, isWide: boolean): string {
-  const further = steps.slice(1);
-  // Most dumps have no data for right-sizing, spot and Arm, so that is no news on the first screen.
-  const shown = further.filter(
-    ({ id, status, notes }) =>
-      status === 'saves' || (status === 'needs-data' && (isWide || id === 'instance-types' || notes)),
-  );
+function stepsTable({ steps, currency }: Report, width: number): string {
+  const shown = steps.slice(1).filter(({ status }) => status === 'saves' || status === 'needs-data');
   const figures = (step: Step): string[] => {
     const { monthlySaving, monthlyCost, gap } = step;
     if (!monthlySaving || !monthlyCost || !gap) return ['?', '', '', ''];
@@ -173,16 +134,12 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
   ]);
   const indented = (text: string | false | undefined): string[] =>
     text ? [labelled('', text, width, 4)] : [];
-  const firstToOpen = shown.findIndex(({ groupChanges }) => groupChanges);
   const lines = shown.flatMap(
     ({ status, risk, requires, flags, groupChanges, changes = [], notes = [] }, i) => [
       rows[i],
       ...indented(status === 'saves' && flags.join(' ')),
-      ...indented((isWide || i === firstToOpen) && groupChangesText(groupChanges, isWide)),
-      ...(isWide ? changes : changes.slice(0, CHANGES_SHOWN)).flatMap((each) =>
-        indented(requestChangeText(each)),
-      ),
-      ...(isWide || status === 'needs-data' ? notes.flatMap(indented) : []),
+      ...indented(groupChangesText(groupChanges)),
+      ...[...changes.map(requestChangeText), ...notes].flatMap(indented),
       ...indented([status === 'saves' && risk, requires].filter(Boolean).join(' ')),
     ],
   );
@@ -190,11 +147,12 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
   return asText([head, ...lines, ...fruitlessText(steps).map((text) => labelled('', text, width, 0))]);
 }
 
-function blockerText(blocker: Blocker, currency: string, isWide: boolean): string {
+function blockerText(blocker: Blocker, currency: string): string {
   const { cause, nodes, workloads, monthlyCost } = blocker;
-  const names = someOf(workloads.length > 0 ? workloads : nodes, isWide ? Number.POSITIVE_INFINITY : 40);
+  const names = someOf(workloads.length > 0 ? workloads : nodes, ALL);
   const kept = `${counted(nodes.length, 'nodes')} (${roughly(monthlyCost)} ${currency} a month) kept${workloads.length > 0 ? ' by' : ':'} ${names}`;
-  return `${kept} (${cause}). To free ${nodes.length === 1 ? 'it' : 'them'}: ${remedyText(blocker)}`;
+  const frees = freesText(blocker, currency);
+  return `${kept} (${cause}). Remedy: ${remedyText(blocker)}${frees && `. That ${frees}`}`;
 }
 
 /** One line for each node that stays. */
@@ -203,29 +161,10 @@ export function keptNodes({ nodes }: Report): string {
   return lines.length > 0 ? asText(['Why nodes stay:', ...lines]) : '';
 }
 
-/** The plan's own warnings. Warnings about the input go to standard error. */
+/** What the prices assume. */
 export function planNotes({ plan }: Report, width: number): string {
-  const first = (entries: readonly { message: string }[] = []): string | false =>
-    entries.length > 0 &&
-    entries[0].message + (entries.length > 1 ? ` (and ${entries.length - 1} more)` : '');
-  // These have their own lines.
-  const warnings = (plan.slots.length > 0 ? ofMoved(plan.warnings, plan) : plan.warnings).filter(
-    ({ code }) =>
-      !['no-price', 'estimated-prices', 'all-pinned', 'conversion'].includes(code) &&
-      !isLikelyMistake({ code }),
-  );
   return render(
     [
-      ['Breaks', first(plan.violations)],
-      ['Unmet', first([...(plan.unmet ?? []), ...(plan.unreached ?? [])])],
-      ['Inherited', first(plan.inherited)],
-      [
-        'Would fit',
-        someOf(
-          ((!plan.room && plan.wouldFit) || []).map(({ workload }) => workload),
-          width - 25,
-        ),
-      ],
       [
         'Prices',
         plan.assumptions?.estimatedPrices === true &&
@@ -240,7 +179,6 @@ export function planNotes({ plan }: Report, width: number): string {
         'Traffic',
         hasEstimatedTraffic(plan) && 'prices are estimates. State yours as trafficPrices in --prices.',
       ],
-      ...condensed(warnings).map((text): Line => ['Warning', text]),
     ],
     width,
   );

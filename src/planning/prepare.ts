@@ -79,6 +79,8 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   );
   const warnings = cluster.warnings
     .filter(({ code, subject }) => code !== 'unknown-kind' || !usedKinds.has(subject))
+    // The documented command asks for Services last, so with one in the dump an absent kind is absent from the cluster.
+    .filter(({ code, subject }) => code !== 'absent-kind' || subject === 'Pod' || index.services.length === 0)
     .filter((warning) => !settings.isLive || appliesToLiveCluster(warning));
   const notices = [...(settings.notices ?? [])];
   const nodes = readNodes(index.all('Node'));

@@ -27,6 +27,8 @@ import { playRollouts, type Stall } from './what-if/rollouts.ts';
 
 /** The code of the warnings that mark a snapshot as hypothetical. */
 export const WHAT_IF = 'what-if';
+/** The subject of the notes that say what a manifest changes. All others name a problem. */
+export const CHANGE = 'change';
 
 const MAX_PODS = 20_000;
 /** DaemonSet pods have no other node to go to, so they get room first. */
@@ -105,10 +107,12 @@ export class WhatIf {
       ...admissionRefusals(additions, this.#objects),
       ...planned.flatMap((one) => this.#obstacles(one)),
     ];
+    const ofChanges = planned.map((one, i) => this.#notes(one, stalls[i], cluster.snapshot));
+    const summaries = new Set(ofChanges.map(([summary]) => summary));
     const notes = [
       ...refusals.map(({ change, message }) => `${change.key}: ${message}.`),
       ...this.#uncounted.map((key) => `${key} is not counted, nor any pod that an operator starts for it.`),
-      ...planned.flatMap((one, i) => this.#notes(one, stalls[i], cluster.snapshot)),
+      ...ofChanges.flat(),
       ...this.#objects.manifests.flatMap((one) =>
         one['kind'] === 'CronJob' ? `${keyOf(one)} is not counted.` : [],
       ),
@@ -121,7 +125,7 @@ export class WhatIf {
     const { warnings = [], alternatives = { offers: [] } } = cluster.snapshot;
     const own = (notes.length > 0 ? notes : ['The manifests have no workloads.']).map((message, i) => ({
       code: WHAT_IF,
-      subject: `manifest ${i + 1}`,
+      subject: summaries.has(message) ? CHANGE : `manifest ${i + 1}`,
       message,
     }));
     const snapshot = {

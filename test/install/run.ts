@@ -85,7 +85,7 @@ for (const [way, source] of Object.entries(SOURCES)) {
     const output = commands
       .map((line) => restow(...line.replace('restow plan', '$& --work-limit 300000').split(' ').slice(1)))
       .join('');
-    assert.match(output, /estimated.*Remove +\d+ node.*Remove +\d+ node.*The plan holds/s);
+    assert.match(output, /estimated.*Remove \d+ of \d+ nodes.*Remove \d+ of \d+ nodes.*The plan holds/s);
   });
   test(`${way}: has the page, and writes an HTML report`, () => {
     assert.ok(existsSync(join(modules, 'restow/dist/package/public/web/index.html')));
@@ -130,7 +130,7 @@ for (const [way, source] of Object.entries(SOURCES)) {
 test('the first command of the README plans in the checkout', () => {
   const [, args] =
     /^npm ci && npm (run [^#]*?) *#/m.exec(readFileSync(join(root, 'README.md'), 'utf8')) ?? [];
-  assert.match(sh(root, 'npm', ...args.split(' ')), /Remove +\d+ node/);
+  assert.match(sh(root, 'npm', ...args.split(' ')), /Remove \d+ of \d+ nodes/);
 });
 
 rmSync(scratch, { recursive: true });

@@ -93,11 +93,11 @@ test('the command prints the patches, also from a saved snapshot, and never offe
   expect(out).toContain('cpu: 500m');
   const saved = file((await restow('snapshot', ...inputs, '-o', 'json')).out);
   expect((await restow('plan', saved, '-o', 'patches')).out).toBe(out);
-  expect((await restow('plan', ...inputs)).text).toContain('shop/web: main cpu 3 → 500m');
+  expect((await restow('plan', ...inputs, '-o', 'wide')).text).toContain('shop/web: main cpu 3 → 500m');
   const { text } = await restow('plan', ...inputs, '--right-size');
-  expect(text).toContain('2 → 1 node');
+  expect(text).toContain('Remove 1 of 2 nodes');
   expect(text).not.toContain('restow apply');
-  expect(text).toMatch(/Next (?!.*--right-size).*-o patches/);
+  expect(text).toMatch(/Next: (?!.*--right-size).*-o patches/);
 });
 
 test.each([

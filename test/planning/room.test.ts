@@ -182,7 +182,11 @@ describe('makeRoom', () => {
       monthlyChange: '37',
       flags: ['--make-room'],
     };
-    expect(roomOfferText({ roomOffer: { ...counts, verdict: 'does-not-fit' } })).toContain('with new nodes');
+    const textWith = (newNodes: number) =>
+      roomOfferText({ roomOffer: { ...counts, newNodes, verdict: 'does-not-fit' } });
+    expect(textWith(2)).toContain('with 2 new nodes');
+    // Traffic can raise the bill too.
+    expect(textWith(0)).not.toContain('node');
   });
 
   /** Each node has one free core, and the surge pod of `large` needs two. */
@@ -199,11 +203,16 @@ describe('makeRoom', () => {
     const objects = stuckRollout();
     const request = { snapshot: prepared(objects).snapshot, options: {} };
     const { plan, resilience } = await reportOf(objects);
-    const offerFor = (before: number) =>
-      offerOf({ request, plan }, { ...resilience, rollouts: { before, after: 1, total: 5 } }, (each) =>
-        embedded.plan(each),
+    const made = (await reportOf(objects, { makeRoom: true, reserve: { rollouts: true } })).plan;
+    const offerAfter = (slots: typeof plan.slots, before: number) =>
+      offerOf(
+        { request, plan: { ...plan, slots } },
+        { ...resilience, rollouts: { before, after: 1, total: 5 } },
+        (each) => embedded.plan(each),
       );
-    expect([(await offerFor(1))?.rollouts, await offerFor(2)]).toEqual([1, undefined]);
+    // The names decide: restoring another workload's rollout does not help this one.
+    expect((await offerAfter([], 2))?.rollouts).toBe(1);
+    expect(await offerAfter(made.slots, 1)).toBeUndefined();
   });
 
   test('gives rollouts their room back', async () => {

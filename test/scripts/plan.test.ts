@@ -101,12 +101,12 @@ describe('npm run plan', () => {
       'heuristic',
     ]);
     expect([exitCode, stderr]).toEqual([0, '']);
-    expect(stdout).toMatch(/^Cost {6}12 -> 12 USD per hour, saves 0 \(0 %\)$/m);
+    expect(stdout).toContain('You pay 8,760 USD a month for 3 nodes today.');
   });
 
   test('says why with --explain, as a table or as JSON', async () => {
     const { stdout } = await plan(['examples/hand/snapshot.json', '--explain', '--empty', 'n3']);
-    expect(stdout).toMatch(/^Save 7,300 USD a month \(83 %\): 3 → 2 nodes, 2 moves, no downtime\n/);
+    expect(stdout).toMatch(/^Save 7,300 USD a month \(83 %\): 8,760 today → 1,460\n/);
     expect(stdout).toContain('n3 cannot all be emptied:\n  because: D-0 of default/D on n3 cannot move\n');
     expect(stdout).toContain('  n2: emptying it costs 8.89 USD per hour more than it saves\n');
     const json = await plan(['examples/hand/snapshot.json', '--explain', '--json']);

@@ -10,7 +10,7 @@ import type { Next, Report } from './format.ts';
 import { roomHeadline } from './room.ts';
 import { isKarpenter } from './step-rules.ts';
 import { refusedPods } from './what-if.ts';
-import { downtimeText, percent, purposeOf, roughly, statedResources } from './wording.ts';
+import { downtimeText, percent, plain, purposeOf, roughly, statedResources } from './wording.ts';
 
 type Figures = Pick<
   Report,
@@ -59,7 +59,7 @@ export function headlineOf(figures: Figures, reasons: readonly SimpleReason[]): 
 }
 
 function savingHeadline(figures: Figures, reasons: readonly SimpleReason[]): string {
-  const { currency, monthlySaving, savedPercent, isEstimated, cluster, plan } = figures;
+  const { cluster, plan } = figures;
   const { moves } = plan.objective;
   if (plan.violations?.length)
     return `This plan breaks ${counted(plan.violations.length, 'rules')}: do not apply it`;
@@ -67,12 +67,17 @@ function savingHeadline(figures: Figures, reasons: readonly SimpleReason[]): str
     return `Nothing to save as it is: ${whyNothing(figures, reasons)}${outlook(figures)}`;
   const added = plan.opened?.length ? ` (${plan.opened.length} new)` : '';
   const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}${added}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime, plan.options)}`;
+  return `${savingText(figures)}: ${change}`;
+}
+
+/** Such as `Save about 414 USD a month (13 %)`. */
+export function savingText({ currency, monthlySaving, savedPercent, isEstimated, plan }: Figures): string {
   const amount = `${isEstimated ? 'about ' : ''}${roughly(monthlySaving.replace('-', ''))} ${currency}`;
   if (Number(monthlySaving) < 0)
-    return `${['Pay', amount, 'a month more', purposeOf(plan)].filter(Boolean).join(' ')}: ${change}`;
-  if (Number(monthlySaving) === 0) return `No known saving: ${change}`;
+    return ['Pay', amount, 'a month more', purposeOf(plan)].filter(Boolean).join(' ');
+  if (Number(monthlySaving) === 0) return 'No known saving';
   const share = savedPercent === undefined ? '' : ` (${Math.floor(Number(savedPercent)) || '<1'} %)`;
-  return `Save ${amount} a month${share}: ${change}`;
+  return `Save ${amount} a month${share}`;
 }
 
 /** The first further step that saves, so that a reader of the headline alone does not stop there. */
@@ -134,7 +139,12 @@ function unsettled({ objective, binding }: Figures['plan']): string | undefined 
 }
 
 function requestedShares({ cluster, nodes }: Pick<Report, 'cluster' | 'nodes'>): string {
-  const shares = statedResources({ nodes }).map(({ name, field }) => `${cluster.before[field]} % of ${name}`);
+  const shares = [
+    ...statedResources({ nodes }).map(({ name, field }) => `${cluster.before[field]} % of ${name}`),
+    ...(cluster.otherResources ?? [])
+      .slice(0, 1)
+      .map(({ resource, before }) => `${before} % of ${plain(resource)}`),
+  ];
   const { gpus } = cluster.before;
   if (gpus) return ` (${Number(gpus.used.toFixed(1))} of ${counted(gpus.total, 'GPUs')} are in use)`;
   if (shares.length === 0) return '';
@@ -224,22 +234,31 @@ function nextForMoves(
     return fromCluster(
       'apply cannot move Jobs or pods of custom owners. Plan from the cluster, which leaves them out',
     );
-  const [{ requires }] = steps;
-  const first = requires ? `${requires} Then ` : '';
-  const task =
-    plan.slots.length > 0
-      ? 'make its moves with your own tools, one slot after another'
-      : 'remove the empty nodes with your own tools';
   if (!namesItsPods(snapshot))
     return {
       action: 'save-plan',
-      message: `${first}save the plan and ${task}`,
+      message: runMessage('save-plan', { plan, steps }),
       command: 'restow plan --out plan.json',
     };
   const open = plan.opened?.length ? ` --open ${isKarpenter(plan) ? 'karpenter' : 'COMMAND'}` : '';
   return {
     action: 'apply',
-    message: `${first}save the plan and apply it`,
+    message: runMessage('apply', { plan, steps }),
     command: `restow apply plan.json${open}`,
   };
+}
+
+/** How to run a plan, after whatever must change first. @param isSaved whether the plan is in a file already */
+export function runMessage(
+  action: 'apply' | 'save-plan',
+  { plan, steps: [{ requires }] }: Pick<Report, 'plan' | 'steps'>,
+  isSaved = false,
+): string {
+  const task =
+    action === 'apply'
+      ? `apply ${isSaved ? 'the plan' : 'it'}`
+      : plan.slots.length > 0
+        ? `make ${isSaved ? "the plan's" : 'its'} moves with your own tools, one slot after another`
+        : 'remove the empty nodes with your own tools';
+  return `${requires ? `${requires} Then ` : ''}${isSaved ? '' : 'save the plan and '}${task}`;
 }

@@ -32,22 +32,42 @@ interface Hold {
 
 /** Every cause that keeps nodes, the most expensive first. Nodes that stay in any case are left out. */
 export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
+  const all = [...nodeHolds(snapshot), ...podHolds(snapshot, plan)];
+  const onNode = Map.groupBy(all, ({ node }) => node);
+  const excluded = new Set(plan.options.exclude.workloads.map((ref) => refKey(ref)));
+  const ofExcluded = occupiedNodes({
+    ...snapshot,
+    workloads: snapshot.workloads.filter((each) => excluded.has(workloadKey(each))),
+  });
   const blockers = Array.from(
-    Map.groupBy([...nodeHolds(snapshot), ...podHolds(snapshot, plan)], ({ cause }) => cause),
+    Map.groupBy(all, ({ cause }) => cause),
     ([cause, holds]): Blocker => {
       const nodes = [...new Set(holds.map(({ node }) => node))];
       const workloads = [...new Set(holds.flatMap(({ workload }) => workload ?? []))];
+      const remedy =
+        cause === 'recreate'
+          ? restartRemedy(snapshot, workloads, plan)
+          : {
+              remedy: REMEDIES[cause] ?? remedyFor(cause as ReasonCode),
+              flags: flagsFor(cause, workloads, plan),
+            };
+      const lifted = remedy.flags.includes('--allow-recreate') ? [cause, 'recreate'] : [cause];
+      // Unsupported workloads are among the excluded ones, and have holds of their own.
+      const alone = nodes.filter(
+        (node) =>
+          onNode.get(node)?.every((hold) => lifted.includes(hold.cause)) &&
+          (cause === 'unsupported' || !ofExcluded.has(node.name)),
+      );
       return {
         cause,
         nodes: nodes.map(({ name }) => name).sort(byName),
         workloads: workloads.map(workloadKey).sort(byName),
         monthlyCost: monthlyAmount(sumOfPrices(nodes)),
-        ...(cause === 'recreate'
-          ? restartRemedy(snapshot, workloads, plan)
-          : {
-              remedy: REMEDIES[cause] ?? remedyFor(cause as ReasonCode),
-              flags: flagsFor(cause, workloads, plan),
-            }),
+        alone: {
+          nodes: alone.map(({ name }) => name).sort(byName),
+          monthlyCost: monthlyAmount(sumOfPrices(alone)),
+        },
+        ...remedy,
       };
     },
   );

@@ -168,6 +168,17 @@ const RequestChange = z
   .meta({ id: 'WorkloadChange', description: 'Lower requests for one Deployment or StatefulSet.' });
 export type RequestChange = z.infer<typeof RequestChange>;
 
+const Effects = z
+  .strictObject({
+    newNodes: z.int(),
+    restarts: z.int().describe('Pods that stop before their replacement starts.'),
+    wiped: z.array(z.string()).describe('Workloads whose moved pods lose any data in emptyDir volumes.'),
+    usesSpot: z.boolean().describe('Whether pods move to spot nodes.'),
+    usesArm: z.boolean().describe('Whether it adds Arm nodes to groups that have none.'),
+  })
+  .meta({ id: 'StepEffects', description: 'What the plan of a step does beside moving pods.' });
+export type Effects = z.infer<typeof Effects>;
+
 const Step = z
   .strictObject({
     id: z.enum(STEP_IDS),
@@ -187,6 +198,7 @@ const Step = z
       .describe('What to supply, or to change before `restow apply` can run it.'),
     flags: z.array(z.string()).describe('Arguments to add to `restow plan`.'),
     options: StepRequest,
+    effects: Effects.optional(),
     groupChanges,
     changes: z
       .array(RequestChange)
@@ -209,7 +221,14 @@ const Blocker = z
     nodes: z.array(z.string()),
     workloads: z.array(z.string()),
     monthlyCost: Amount.describe('Price of these nodes. It is no saving: their pods need room elsewhere.'),
-    remedy: z.string().describe('The change that frees them.'),
+    alone: z
+      .strictObject({ nodes: z.array(z.string()), monthlyCost: Amount })
+      .meta({
+        id: 'BlockedAlone',
+        description: 'The nodes that no other cause keeps. The remedy frees at most these.',
+      })
+      .optional(),
+    remedy: z.string().describe('The change that removes the cause.'),
     flags: z.array(z.string()).describe('Arguments of `restow plan` that override the cause, if any do.'),
   })
   .meta({ id: 'Blocker', description: 'Something that keeps nodes in use.' });
@@ -237,6 +256,21 @@ const ReportWarning = z
   .strictObject({ code: z.string(), subject: z.string(), message: z.string() })
   .meta({ id: 'ReportWarning' });
 export type ReportWarning = z.infer<typeof ReportWarning>;
+
+const Risk = z
+  .strictObject({
+    code: z.string().describe("A warning's code, or one such as `downtime`."),
+    source: z
+      .enum(['plan', 'input'])
+      .describe('`plan`: the plan does it. `input`: it makes the figures doubtful.'),
+    message: z.string(),
+  })
+  .meta({ id: 'ReportRisk' });
+export type Risk = z.infer<typeof Risk>;
+
+const ResourceShare = z
+  .strictObject({ resource: z.string(), before: z.int(), after: z.int() })
+  .meta({ id: 'ResourceShare', description: 'The requested percentage of a resource.' });
 
 const ReportCall = z
   .strictObject({
@@ -277,6 +311,7 @@ const room = {
   podsLeft: z.int().describe('Pending pods that get none.'),
   rollouts: z.int().describe('Workloads that get back room for their surge pods.'),
   moves: z.int(),
+  newNodes: z.int().optional(),
   monthlyChange: Amount.describe('What the plan adds to the bill.'),
 };
 
@@ -319,7 +354,15 @@ export const Report = z
     savedPercent: Amount.optional().describe('Rounded down. Absent unless every node has a price.'),
     isEstimated: z.boolean().describe('Whether some prices are estimates.'),
     cluster: z
-      .strictObject({ before: Utilization, after: Utilization, groups: z.array(ReportGroup) })
+      .strictObject({
+        before: Utilization,
+        after: Utilization,
+        groups: z.array(ReportGroup),
+        otherResources: z
+          .array(ResourceShare)
+          .optional()
+          .describe('Resources that are fuller than CPU or memory, without GPUs. The fullest first.'),
+      })
       .meta({ id: 'ReportCluster' }),
     resilience: Resilience,
     steps: z.array(Step).describe('Cumulative. The first is `plan`.'),
@@ -354,6 +397,14 @@ export const Report = z
     facts: z.array(z.string()).describe('What the plan proves and keeps, as sentences.'),
     caveats: z.array(z.string()).describe('What limits trust in the saving.'),
     warnings: z.array(ReportWarning),
+    risks: z
+      .array(Risk)
+      .optional()
+      .describe('What to know before deciding on `plan`, the worst first. `warnings` has the details.'),
+    reader: z
+      .enum(['page', 'agent'])
+      .optional()
+      .describe("Whose settings the texts name. Default: the command's flags."),
     plan: Plan,
     nodes: z.array(ReportNode),
     calls: z.array(ReportCall),

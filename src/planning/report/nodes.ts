@@ -1,16 +1,17 @@
 import { GROUP_LABELS } from '../../kubernetes/groups/templates.ts';
 import { LABELS } from '../../kubernetes/pins/annotations.ts';
 import { formatMoney, money } from '../../model/decimal.ts';
-import { gpusIn } from '../../model/options/gpu-headroom.ts';
+import { gpusIn, isGpu } from '../../model/options/gpu-headroom.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { isInPool } from '../../model/options/pools.ts';
 import type { Plan } from '../../model/plan.ts';
 import { resourceUnits } from '../../model/quantity.ts';
-import { byName } from '../../model/replicas/placement.ts';
+import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import type { SimpleReason } from '../../reasons/simple.ts';
+import type { Solved } from '../solve-request.ts';
 import type { Report, ReportNode, ReportPod, Size, Utilization } from './format.ts';
 import { monthlyAmount, sumOfPrices } from './wording.ts';
 
@@ -142,6 +143,39 @@ export function clusterOf(nodes: readonly ReportNode[]): Report['cluster'] {
       return { ...machine, isSpot, isControlPlane, ...beforeAndAfter(members) };
     });
   return { ...beforeAndAfter(nodes), groups };
+}
+
+/** Adds the resources that limit the packing more than CPU or memory does, such as Nomad's `mhz`. */
+export function withOtherResources(
+  cluster: Report['cluster'],
+  nodes: readonly ReportNode[],
+  { request: { snapshot }, plan }: Solved,
+): Report['cluster'] {
+  const requested = new Map<string, number>();
+  for (const workload of snapshot.workloads)
+    for (const [name, amount] of Object.entries(workload.requests))
+      if (!['cpu', 'memory', 'pods'].includes(name) && !isGpu(name))
+        requested.set(
+          name,
+          (requested.get(name) ?? 0) + countReplicas(workload) * Number(resourceUnits(name, amount)),
+        );
+  if (requested.size === 0) return cluster;
+  const outcomes = new Map(nodes.map(({ name, outcome }) => [name, outcome]));
+  const all = inForce(snapshot, plan.options, targetNodes(plan)).nodes;
+  const least = Math.min(cluster.after.cpuPercent, cluster.after.memoryPercent);
+  const otherResources = Array.from(requested, ([resource, units]) => {
+    const [before, after] = ['removed', 'added'].map((other) => {
+      const capacity = all
+        .filter(({ name }) => ['kept', other].includes(outcomes.get(name) ?? ''))
+        .filter(({ allocatable }) => Object.hasOwn(allocatable, resource))
+        .reduce((sum, { allocatable }) => sum + Number(resourceUnits(resource, allocatable[resource])), 0);
+      return capacity === 0 ? 0 : Math.round((100 * units) / capacity);
+    });
+    return { resource, before, after };
+  })
+    .filter(({ after }) => after > least)
+    .sort((a, b) => b.after - a.after || byName(a.resource, b.resource));
+  return otherResources.length > 0 ? { ...cluster, otherResources } : cluster;
 }
 
 function beforeAndAfter(nodes: readonly ReportNode[]): Record<'before' | 'after', Utilization> {

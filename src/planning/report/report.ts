@@ -20,8 +20,9 @@ import { blockersOf } from './blockers.ts';
 import type { Report, ReportWarning, Step } from './format.ts';
 import { leftToKarpenter } from './left-to-karpenter.ts';
 import { moreMoves, moreMovesText } from './move-price.ts';
-import { clusterOf, reportNodes } from './nodes.ts';
+import { clusterOf, reportNodes, withOtherResources } from './nodes.ts';
 import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
+import { effectsOf, risksOf } from './risks.ts';
 import { gpuText, roomOf, roomOffer, roomOfferText } from './room.ts';
 import { setbackWarnings } from './setbacks.ts';
 import { firstStep, furtherSteps } from './steps.ts';
@@ -99,15 +100,21 @@ export function reportOn(
   const { snapshot } = request;
   const reasons = simpleReasons(snapshot, plan);
   const nodes = reportNodes(snapshot, plan, reasons);
-  const cluster = clusterOf(nodes);
+  const cluster = withOtherResources(clusterOf(nodes), nodes, { request, plan });
   const [before, after] = [billToday({ request, plan }), billOf(plan).after].map((bill) =>
     signedMoney(monthlyAmount(bill)),
   );
   const unpriced = snapshot.nodes.filter(({ pricePerHour }) => pricePerHour === undefined).length;
   const warnings = warningsOf(request, plan);
   const steps = [
-    firstStep({ request, plan }),
-    ...further.map((step) => ({ ...step, ...(step.plan && groupChangesOf(step.plan, snapshot)) })),
+    { ...firstStep({ request, plan }), effects: effectsOf({ request, plan }) },
+    ...further.map((step) => ({
+      ...step,
+      ...(step.plan && {
+        ...groupChangesOf(step.plan, snapshot),
+        effects: effectsOf({ request, plan: step.plan }),
+      }),
+    })),
   ];
   const resilience = resilienceReport({ request, plan }, unreserved);
   const room = plan.options.makeRoom ? { room: withManifests(roomOf(plan), { request, plan }) } : {};
@@ -140,6 +147,7 @@ export function reportOn(
     facts: factsOf(plan, resilience, more, gpuText(cluster)),
     caveats: [...caveatsOf(plan, unpriced, warnings), ...(isTight ? [TIGHT_PACKING] : [])],
     warnings,
+    risks: risksOf({ request, plan }, { warnings, resilience, isTight }),
     plan,
     nodes,
     calls: (snapshot.calls ?? []).map(({ from, to, stress, maxLatencyMicroseconds }) => ({

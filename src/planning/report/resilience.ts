@@ -58,17 +58,38 @@ export function resilienceText(resilience: Report['resilience'], characters = 0)
   const unsafe = parts
     .filter((part) => resilience[part].after > 0)
     .map((part) => {
-      const { before, after, examples = [] } = resilience[part];
-      const shown = examples.filter((_, i) => examples.slice(0, i + 1).join(', ').length <= characters);
-      const names = shown.length > 0 ? ` (${shown.join(', ')}${after > shown.length ? ', …' : ''})` : '';
+      const { before, after } = resilience[part];
       const cause =
         after > before ? `up from ${before}` : after === before ? 'as today' : `down from ${before}`;
-      return `${PARTS[part].failing(counted(after, PARTS[part].noun) + names)}, ${cause}`.replace(
-        'one of 1 ',
-        '1 ',
-      );
+      return `${failingText(resilience, part, characters)}, ${cause}`;
     });
   return [...(safe.length > 0 ? [`there is room for ${safe.join(' and for ')}`] : []), ...unsafe].join('; ');
+}
+
+/** Such as `2 workloads could not roll out`. @param characters for their names */
+export function failingText(
+  resilience: Report['resilience'],
+  part: keyof typeof PARTS,
+  characters = 0,
+): string {
+  const { after, examples = [] } = resilience[part];
+  const shown = examples.filter((_, i) => examples.slice(0, i + 1).join(', ').length <= characters);
+  const names = shown.length > 0 ? ` (${shown.join(', ')}${after > shown.length ? ', …' : ''})` : '';
+  return PARTS[part].failing(counted(after, PARTS[part].noun) + names).replace('one of 1 ', '1 ');
+}
+
+/** The faults that the cluster has with or without the plan. */
+export function existingFaults({ plan, resilience }: Pick<Report, 'plan' | 'resilience'>): string[] {
+  if (plan.options.makeRoom) return [];
+  const pending = (plan.room?.unplaced ?? []).reduce((sum, { pods, surge }) => sum + (surge ? 0 : pods), 0);
+  return [
+    pending > 0 && `no room for ${counted(pending, 'pending pods')}`,
+    plan.inherited.length > 0 && counted(plan.inherited.length, 'broken placement rules'),
+    ...(['rollouts', 'nodeLoss', 'scaleUp'] as const).map((part) => {
+      const { before, after } = resilience[part];
+      return after > 0 && after <= before && failingText(resilience, part);
+    }),
+  ].filter((text) => text !== false);
 }
 
 export function reserveCostText({ resilience, currency }: Pick<Report, 'resilience' | 'currency'>): string {

@@ -1,5 +1,6 @@
 /** What a report says about pending pods and GPUs. */
 import { billOf } from '../../model/bill/statement.ts';
+import { resilienceOf } from '../../model/check/resilience.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
@@ -40,6 +41,7 @@ export function roomOf(plan: Plan): Room {
     podsLeft: pending.left,
     rollouts: new Set(plan.room?.places.flatMap(({ workload, surge: is }) => (is ? workload : []))).size,
     moves,
+    newNodes: plan.opened?.length ?? 0,
     monthlyChange: monthlyAmount(addedToBill(plan)),
   };
 }
@@ -70,8 +72,10 @@ export async function roomOffer(
   );
   const room = roomOf(found.plan);
   const flags = ['--make-room', ...(isWaiting ? [] : ['--reserve', 'rollouts'])];
-  const restored = Math.max(0, rollouts.before - rollouts.after);
-  return room.pods > podsIn(plan, false).placed || room.rollouts > restored ? { ...room, flags } : undefined;
+  if (room.pods > podsIn(plan, false).placed) return { ...room, flags };
+  const stuck = new Set(room.rollouts > 0 ? resilienceOf(snapshot, plan).after.rollouts.failing : []);
+  const helps = found.plan.room?.places.some(({ workload, surge }) => surge && stuck.has(workload));
+  return helps ? { ...room, flags } : undefined;
 }
 
 /** Such as `2 pending pods`. */
@@ -85,7 +89,7 @@ export function roomFor({ pods, rollouts }: Room): string {
 
 export function roomOfferText({ roomOffer: offer }: Pick<Report, 'roomOffer'>): string {
   if (!offer) return '';
-  const means = offer.verdict === 'with-nodes' || Number(offer.monthlyChange) > 0 ? 'new nodes and ' : '';
+  const means = offer.newNodes ? `${counted(offer.newNodes, 'new nodes')} and ` : '';
   return `${offer.flags.join(' ')} makes room for ${roomFor(offer)} with ${means}${counted(offer.moves, 'moves')}`;
 }
 

@@ -6,7 +6,7 @@ import type { Node } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { Solved } from '../solve-request.ts';
 import type { Report } from './format.ts';
-import { monthlyAmount, someOf } from './wording.ts';
+import { monthlyAmount, plain, someOf } from './wording.ts';
 
 type Room = NonNullable<Report['room']>;
 type Size = WhatIfFacts['workloads'][number]['before'];
@@ -73,7 +73,6 @@ export function whatIfHeadline(room: Room, means: string): string {
     'with-nodes': `It fits with ${means}`,
     'does-not-fit': `It does not fit: ${refused > 0 ? `the cluster would refuse ${refused}` : `no room for ${podsLeft}`} of ${all}`,
   }[verdict];
-  // Views print a headline as it is, so a name keeps only the characters that Kubernetes allows.
-  const names = uncounted.map((name) => name.replaceAll(/[^a-z\d ./-]/gi, '?'));
+  const names = uncounted.map(plain);
   return names.length > 0 ? `${text}; not counted: ${someOf(names, 120)}` : text;
 }

@@ -6,7 +6,15 @@ import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
-import type { Blocker, GroupChange, Report, ReportGroup, RequestChange, Utilization } from './format.ts';
+import type {
+  Blocker,
+  GroupChange,
+  Report,
+  ReportGroup,
+  ReportWarning,
+  RequestChange,
+  Utilization,
+} from './format.ts';
 
 export const HOURS_PER_MONTH = 730;
 
@@ -88,6 +96,11 @@ export function someOf(names: readonly string[], characters = 120): string {
   return shown.join(', ') + (shown.length < names.length ? ` and ${names.length - shown.length} more` : '');
 }
 
+/** Views print a headline as it is, so a name in one keeps only the characters that Kubernetes allows. */
+export function plain(name: string): string {
+  return name.replaceAll(/[^a-z\d ./-]/gi, '?');
+}
+
 export function groupTitle({ group, instanceType, isSpot, isControlPlane }: ReportGroup): string {
   const parts = [isControlPlane && 'control plane', group, instanceType, isSpot && 'spot'];
   return parts.filter(Boolean).join(', ') || 'no group or type';
@@ -151,6 +164,18 @@ export function status({ status, objective, binding, options, cost, violations =
       ? `, if a move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (--alpha)`
       : '';
   return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and movable pods${price}${limits && `; limited by ${limits}`}`;
+}
+
+/** The status of a plan for a saving, without the terms of the optimizer. */
+export function proofText(plan: Plan): string {
+  const { options, objective, violations = [] } = plan;
+  if (options.makeRoom || violations.length > 0) return status(plan);
+  const open = plan.status === 'optimal' ? undefined : objective.levels.find(({ gap }) => Number(gap) > 0);
+  const scope = `for these ${options.openable ? 'node types' : 'nodes'} and settings`;
+  if (!open) return `checked, and proved the best plan ${scope}`;
+  return ['weighted', 'price'].includes(open.name)
+    ? `checked, and within ${percent(open.gap)} of the best plan ${scope}`
+    : `checked; ${open.name} gap at most ${percent(open.gap)} ${scope}`;
 }
 
 /** @param offers the number of pools, each an instance type in a zone */
@@ -221,6 +246,27 @@ export function isLikelyMistake({ code }: { readonly code: string }): boolean {
   return ['unknown-resource', 'tiny-discount', 'tiny-request', 'implausible-amount'].includes(code);
 }
 
+/**
+ * Joins the warnings that differ only in their subject, with which their messages begin.
+ * @param characters for the subjects of one message
+ */
+export function sameWarnings(warnings: readonly ReportWarning[], characters: number): ReportWarning[] {
+  const meaningOf = ({ subject, message }: ReportWarning): string | undefined =>
+    message.startsWith(subject)
+      ? /^(?: \(.*?\)(?=: ))?([: ].*)/s.exec(message.slice(subject.length))?.[1]
+      : undefined;
+  const groups = Map.groupBy(warnings, (each) => `${each.code} ${meaningOf(each) ?? each.message}`);
+  return Array.from(groups.values(), (group) => {
+    const subjects = [...new Set(group.map(({ subject }) => subject))];
+    const meaning = meaningOf(group[0]);
+    if (subjects.length === 1 || !meaning) return group[0];
+    const message = meaning.startsWith(':')
+      ? someOf(subjects, characters) + meaning
+      : `${group[0].message} Likewise ${someOf(subjects.slice(1), characters)}.`;
+    return { ...group[0], message };
+  });
+}
+
 /** One line for each workload with pending pods. @param characters for the names of nodes */
 export function pendingLines({ room }: Plan, characters = 200): string[] {
   const nameOf = ({ workload, surge }: { workload: string; surge?: boolean | undefined }): string =>
@@ -271,6 +317,25 @@ export function statedResources({ nodes }: Pick<Report, 'nodes'>): Resource[] {
   return RESOURCES.filter(({ key }) => nodes.some(({ capacity }) => capacity[key] > 0));
 }
 
+/** Such as `CPU 40 → 51 %, memory 18 → 23 %`. */
+export function requestedText({ nodes, cluster }: Pick<Report, 'nodes' | 'cluster'>): string {
+  return [
+    ...statedResources({ nodes }).map(
+      ({ name, field }) => `${name} ${change(cluster, (side) => side[field])} %`,
+    ),
+    ...otherShares(cluster).map(({ resource, text }) => `${resource} ${text} %`),
+  ].join(', ');
+}
+
+/** The fullest resources beside CPU, memory and GPUs. */
+export function otherShares({
+  otherResources = [],
+}: Report['cluster']): { resource: string; text: string }[] {
+  return otherResources
+    .slice(0, 2)
+    .map(({ resource, before, after }) => ({ resource, text: [...new Set([before, after])].join(' → ') }));
+}
+
 export function requestedTitle({ name }: Resource): string {
   return `${name[0].toUpperCase()}${name.slice(1)} requested`;
 }
@@ -297,7 +362,15 @@ export function utilizationColumns(
   };
 }
 
-/** The change that frees a blocker's nodes, with the flags that do so. */
+/** What removing a blocker's cause can achieve at best. Empty for a report of an earlier release. */
+export function freesText({ alone }: Blocker, currency: string): string {
+  if (!alone) return '';
+  return alone.nodes.length === 0
+    ? 'frees no node by itself'
+    : `frees at most ${counted(alone.nodes.length, 'nodes')} (${roughly(alone.monthlyCost)} ${currency} a month)`;
+}
+
+/** The change that removes a blocker's cause, with the flags that do so. */
 export function remedyText({ cause, remedy, flags }: Blocker): string {
   return flags.length > 0 ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${flags.join(' ')})` : remedy;
 }

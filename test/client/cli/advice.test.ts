@@ -196,10 +196,12 @@ test.each([
     '--allow-recreate',
     '--unpin',
     'owner-unknown',
+    '-o',
+    'wide',
   );
   expect(text).toMatch(
     new RegExp(
-      `11 -> 10 .* 1 node \\(7,300 USD a month\\) kept[^(]*\\(${pin}\\)\\. To free it: [a-z][^(]*Next`,
+      `11 -> 10 .* 1 node \\(7,300 USD a month\\) kept[^(]*\\(${pin}\\)\\. Remedy: [a-z][^(]*\\. That frees at most 1 node`,
     ),
   );
 });
@@ -209,13 +211,16 @@ test('partial dumps are refused or named, with the command for a full one', asyn
     code: 2,
     err: expect.stringMatching(/no Pods.*kubectl get/),
   });
-  expect((await restow('plan', file(list(big, web[2])))).err).toMatch(
+  expect((await restow('plan', file(list(big, web[2])), '-o', 'wide')).err).toMatch(
     /no Deployments, ReplicaSets.*kubectl get/,
   );
   const system = file(
     list(big, priced('small', 1), deployment('dns', ['big'], { namespace: 'kube-system' })),
   );
-  expect((await restow('plan', system)).text).toMatch(/Remove no nodes.*looks partial/);
+  expect(await restow('plan', system)).toMatchObject({
+    text: expect.stringMatching(/^Nothing to save.*Next: the dump looks partial/),
+    err: expect.stringContaining('remove no node yet. All pods are in the namespace kube-system.'),
+  });
 });
 
 test('a large plan fits one screen, and -o wide lists every move', async () => {
@@ -227,7 +232,7 @@ test('a large plan fits one screen, and -o wide lists every move', async () => {
   ];
   const { out } = await restow('plan', ...args);
   expect(out).toMatch(
-    /^Save 32,850 USD a month \(75 %\): 60 → 15 nodes, 45 moves, no downtime\n.*\nRemove {4}45 nodes/s,
+    /^Save 32,850 USD a month \(75 %\): 43,800 today → 10,950\n\n {2}Remove 45 of 60 nodes by moving 45 pods/,
   );
   expect(out.split('\n').length, out).toBeLessThan(24);
   expect(
@@ -266,11 +271,14 @@ test('with nothing to save, the first line says why, and the next command plans 
   const dump = file(list(big, small, statefulSet('db', ['big'], scratch), statefulSet('cache', ['small'])));
   const { text } = await restow('plan', dump);
   expect(text).toMatch(
-    /^Nothing to save as it is: pods that cannot move keep both removable nodes. The step "Allow restarts" saves 7,300 USD/,
+    /^Nothing to save as it is: pods that cannot move keep both removable nodes You pay 8,030 USD/,
   );
-  expect(text).toMatch(/Allow restarts 7,300 .* 1 pod is briefly down, and emptyDir data is lost in 1 pod/);
+  expect(text).toContain(
+    'Allow restarts +7,300 1 pod briefly down --allow-recreate emptyDir data lost --unpin empty-dir',
+  );
+  expect((await report(dump)).headline).toContain('The step "Allow restarts" saves 7,300 USD');
   expect(text).toMatch(
-    /Next plan the step "Allow restarts": restow plan \S+ (\\ )?--reserve (\\ )?none (\\ )?--allow-recreate (\\ )?--unpin/,
+    /Next: plan the step "Allow restarts": restow plan \S+ (\\ )?--reserve (\\ )?none (\\ )?--allow-recreate (\\ )?--unpin/,
   );
 });
 

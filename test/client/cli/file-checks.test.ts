@@ -46,7 +46,7 @@ test('the conversion itself warns of an owner with more ready replicas than pods
 test('says what is wrong with the prices', async () => {
   const unpriced = file(list([node('big'), ...small, ...web]));
   const run = (csv: string) => restow('plan', unpriced, '--prices', file(csv));
-  expect((await run('node,price per hour\nbgi,€1')).text).toContain('Next fix the prices');
+  expect((await run('node,price per hour\nbgi,€1')).text).toContain('Next: fix the prices');
   expect((await run('node,price per hour\n')).err).toContain('no rows');
 });
 

@@ -264,7 +264,7 @@ test('a snapshot whose only saving is an empty node is told to remove it', async
     nodes: ['used', 'empty'].map((name) => ({ name, allocatable: { cpu: '4' }, pricePerHour: '1' })),
     workloads: [{ name: 'web', requests: { cpu: '1' }, replicas: { used: 1 } }],
   };
-  const { text } = await restow('plan', file(JSON.stringify(snapshot)));
+  const { text } = await restow('plan', file(JSON.stringify(snapshot)), '-o', 'wide');
   expect(text).toContain('2 -> 1 USD per hour, saves 1 (50 %), including the price of 1 empty node');
   expect(text).toContain('save the plan and remove the empty nodes');
 });

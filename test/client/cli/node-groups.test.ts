@@ -124,7 +124,7 @@ test.each([
 test('without any file, the report names smaller types and the groups to change', async () => {
   const large = machine('n1', 'r6i.4xlarge', { [GROUP]: 'shop' });
   const dump = file(list(large, deployment('web', ['n1'])));
-  expect((await restow('plan', dump)).text).toMatch(
+  expect((await restow('plan', dump, '-o', 'wide')).text).toMatch(
     /Cheaper instance types.*create 1 c6a.large in zone-a, like shop; resize shop: r6i.4xlarge in zone-a from 1 to 0/,
   );
   const { opened } = await plan(dump, '--catalog', '--offer', 'burstable', '--reserve', 'none');
@@ -141,6 +141,6 @@ test('the first step that opens nodes says so, when instance types alone save no
       requires: 'Create the node groups, or give apply a command that adds a node (--open).',
     },
   ]);
-  for (const format of ['table', 'markdown'])
+  for (const format of ['wide', 'markdown'])
     expect((await restow('plan', dump, '-o', format)).text).toContain('create 1 c6a.large in zone-a');
 });

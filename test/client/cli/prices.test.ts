@@ -45,7 +45,7 @@ test('a misspelt node and a rounded price are named, and no percentage is claime
     file({ currency: 'EUR', nodePrices: { bgi: 1, small: 92 / 730 } }),
   );
   expect(err).toMatch(/bgi: This name in nodePrices matches no node.*rounded 1 price/);
-  expect(text).toContain('1 of 2 nodes has no price');
+  expect(err).toContain('No price for big.');
   expect(text).not.toContain('%)');
 });
 

@@ -15,7 +15,7 @@ test('by default a dump can still lose a node, and the report prices that', asyn
   const { nodesToRemove, resilience } = await report(dump);
   expect(nodesToRemove).toHaveLength(1);
   expect(resilience).toMatchObject({ nodeLoss: { before: 0, after: 0, total: 2 }, monthlyCost: '7300' });
-  expect((await restow('plan', dump)).text).toContain('Reserve costs 7,300 USD a month');
+  expect((await restow('plan', dump, '-o', 'wide')).text).toContain('Reserve costs 7,300 USD a month');
 });
 
 test('a saved plan without a reserve still holds, with a warning', async () => {
@@ -26,7 +26,7 @@ test('a saved plan without a reserve still holds, with a warning', async () => {
 
 test('without a reserve, the summary says what the cluster can no longer absorb', async () => {
   const { text } = await restow('plan', dump, '--reserve', 'none');
-  expect(text).toMatch(/losing 1 node \(\S+\) leaves pods Pending, up from 0/);
+  expect(text).toContain('! Afterwards, losing 1 node leaves pods Pending.');
 });
 
 test("a plan without options is checked under those of the request's file", async () => {

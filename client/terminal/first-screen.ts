@@ -1,0 +1,265 @@
+/** A report on one screen: the bill and the saving, what the plan does and risks, and what else is possible. */
+import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
+import { counted } from '../../src/model/values/counted.ts';
+import { savingText } from '../../src/planning/report/advice.ts';
+import type { Effects, Report, Step, StepId } from '../../src/planning/report/format.ts';
+import { moreMovesText } from '../../src/planning/report/move-price.ts';
+import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
+import { gpuText, roomHeadline, roomOfferText } from '../../src/planning/report/room.ts';
+import { addedBy } from '../../src/planning/report/steps.ts';
+import {
+  details,
+  freesText,
+  pendingLines,
+  proofText,
+  requestedText,
+  roughly,
+  sentence,
+  someOf,
+} from '../../src/planning/report/wording.ts';
+import { CHANGE, WHAT_IF } from '../../src/planning/what-if.ts';
+import { labelled } from './layout.ts';
+
+export const SCREEN_LINES = 24;
+/** Lines that risks leave to the advice below them. */
+const ADVICE_LINES = 7;
+/** A plan with more moves lists none. */
+const MOVES_SHOWN = 3;
+/** Longer texts are cut. */
+const LINES_PER_TEXT = 3;
+
+export interface ScreenLine {
+  readonly text: string;
+  /** A warning about the input, which belongs on standard error. */
+  readonly isOfInput?: boolean;
+}
+
+function wrapped(text: string, width: number, label = ''): string[] {
+  const lines = labelled(label, text, width, label.length).split('\n');
+  if (lines.length <= LINES_PER_TEXT) return lines;
+  const last = lines[LINES_PER_TEXT - 1].slice(0, width - 2);
+  return [...lines.slice(0, LINES_PER_TEXT - 1), `${last} …`];
+}
+
+/** The first items that fit, but at least `least`, and a line that counts the rest. */
+function fitted<Line>(
+  items: readonly Line[][],
+  room: number,
+  rest: (count: number) => Line,
+  least = 0,
+): Line[] {
+  if (items.length <= least || items.flat().length <= room) return items.flat();
+  let length = 1;
+  const shown = items.filter((lines, i) => {
+    length += lines.length;
+    return i < least || length <= room;
+  });
+  return [...shown.flat(), rest(items.length - shown.length)];
+}
+
+/** The part that needs only the plan. @param room lines for this part and the advice */
+export function screenTop(report: Report, width: number, room = SCREEN_LINES): ScreenLine[] {
+  const { plan, risks = [] } = report;
+  const indented = (text: string): string[] => wrapped(text, width, '  ');
+  const changes = report.warnings.filter(({ code, subject }) => code === WHAT_IF && subject === CHANGE);
+  const places = plan.options.makeRoom
+    ? [...changes.map(({ message }) => message), ...pendingLines(plan, 30)]
+    : [];
+  const [headline, action, ...facts] = factsOf(report, width);
+  const lines = [
+    ...wrapped(headline, width),
+    '',
+    ...fitted(places.map(indented), 6, (count) => `  ${count} more with -o wide`, 1),
+    ...(action ? indented(action) : []),
+  ];
+  const others = facts.filter(Boolean).flatMap(indented);
+  const warnings = risks.map(({ source, message }) =>
+    wrapped(message, width, '  ! ').map((text): ScreenLine => ({ text, isOfInput: source === 'input' })),
+  );
+  const left = room - lines.length - others.length - (plan.options.makeRoom ? 2 : ADVICE_LINES);
+  const rest = (count: number): ScreenLine => ({ text: `  ! ${counted(count, 'more warnings')}: -o wide` });
+  const moves = plan.slots
+    .flatMap((slot) => slot.moves)
+    .map(({ workload, from, to }) => `${workload}: ${from} → ${to}`);
+  const listed = moves.length <= MOVES_SHOWN ? moves.flatMap((text) => wrapped(text, width, '    ')) : [];
+  if (listed.length + warnings.flat().length <= left) lines.push(...listed);
+  return [...[...lines, ...others].map((text) => ({ text })), ...fitted(warnings, left, rest, 1)];
+}
+
+/** The headline, what the plan does, and further facts. One that does not apply is empty. */
+function factsOf(report: Report, width: number): string[] {
+  const { plan, cluster, currency, monthlyBill, isEstimated } = report;
+  const [before, after] = [monthlyBill.before, monthlyBill.after].map(roughly);
+  const prices = isEstimated ? ', at estimated prices' : '';
+  const action = actionText(report, width);
+  const isSaving = action !== '' && !plan.violations?.length && roomHeadline(report) === undefined;
+  const isPartial = report.risks?.some(({ code }) => code === 'no-price');
+  const bill = `${isPartial ? 'at least ' : isEstimated ? 'about ' : ''}${before} ${currency} a month for ${counted(cluster.before.nodes, 'nodes')}`;
+  const requested = requestedText(report);
+  const gpus = gpuText(cluster);
+  const hasIdleGpus = [cluster.before, cluster.after].some(
+    (side) => side.gpus && side.gpus.used < side.gpus.total,
+  );
+  return [
+    isSaving ? `${savingText(report)}: ${before} today → ${after}${prices}` : report.headline,
+    action,
+    !isSaving && `You pay ${bill} today${before === after ? '' : `, and then ${after}`}${prices}.`,
+    // Beside a saving, only a resource that the reader may not expect is worth a line.
+    requested &&
+      !plan.options.makeRoom &&
+      (!isSaving || cluster.otherResources !== undefined) &&
+      `Requested: ${requested}.`,
+    hasIdleGpus && `GPUs: ${gpus}.`,
+    ...details(plan).map(([label, text]) => label === 'Latency' && `${label}: ${text}.`),
+    sentence(proofText(plan)),
+  ].map((text) => text || '');
+}
+
+/** Empty for a plan that changes nothing. */
+function actionText({ plan, cluster }: Report, width: number): string {
+  const removed = nodesToRemove(plan);
+  const added = cluster.after.nodes - cluster.before.nodes + removed.length;
+  const pods = counted(
+    new Set(plan.slots.flatMap(({ moves }) => moves.map((move) => `${move.workload} ${move.replica}`))).size,
+    'pods',
+  );
+  const isMoving = plan.slots.length > 0;
+  const worded = (names: string): string => {
+    const nodes = [
+      removed.length > 0 && `remove ${removed.length} of ${counted(cluster.before.nodes, 'nodes')}${names}`,
+      added > 0 && `add ${removed.length > 0 ? added : counted(added, 'nodes')}`,
+    ]
+      .filter(Boolean)
+      .join(' and ');
+    if (!isMoving) return nodes && `${sentence(nodes)} No pod moves.`;
+    return (
+      sentence(nodes ? `${nodes} by moving ${pods}` : `move ${pods}`) +
+      (plan.downtime > 0 ? '' : ' No downtime.')
+    );
+  };
+  const named = worded(` (${removed.join(', ')})`);
+  return named.length + 2 <= width ? named : worded('');
+}
+
+/** What else could be saved, what is wrong with or without the plan, and where to find more. */
+export function screenAdvice(report: Report, width: number, room = SCREEN_LINES): string[] {
+  const faults = existingFaults(report);
+  const more = `More with -o wide.${report.isEstimated ? ' For real prices, run restow prices and add --prices FILE.' : ''}`;
+  let left = room - 2;
+  const ifRoom = (lines: string[]): string[] => {
+    if (lines.length > left) return [];
+    left -= lines.length;
+    return lines;
+  };
+  const note = (text: string | false): string[] => (text ? ifRoom(wrapped(text, width)) : []);
+  // In order of importance, since each takes its lines from those that are left.
+  const wrong = note(faults.length > 0 && `Already wrong: ${faults.join('; ')}.`);
+  const steps = ifRoom(stepsTable(report, width, left));
+  const offer = note(report.roomOffer !== undefined && `${roomOfferText(report)}.`);
+  const moves = note(report.moreMoves !== undefined && sentence(moreMovesText(report)));
+  const blocker = note(blockerText(report));
+  const isReserved = report.nodesToRemove.length === 0 && Number(report.resilience.monthlyCost) > 0;
+  const reserve = note(isReserved && `The reserve ${reserveCostText(report)}.`);
+  return [...steps, '', ...moves, ...blocker, ...reserve, ...wrong, ...offer, ...wrapped(more, width)];
+}
+
+/** The blocker that could free the most and that no step lifts. Without one, why no single remedy helps. */
+function blockerText({ blockers, steps, currency, plan, nodesToRemove: removed }: Report): string | false {
+  if (plan.options.makeRoom) return false;
+  const isLifted = (cause: string): boolean =>
+    cause === 'recreate' || steps.some(({ options }) => options.unpin?.includes(cause));
+  const [best] = blockers
+    .filter(({ cause, alone }) => alone?.nodes.length && !isLifted(cause))
+    .sort((a, b) => Number(b.alone?.monthlyCost) - Number(a.alone?.monthlyCost));
+  if (best) {
+    const names = someOf(best.workloads.length > 0 ? best.workloads : best.nodes, 30);
+    return `Blocked by ${names} (${best.cause}): ${best.remedy}. That ${freesText(best, currency)}.`;
+  }
+  const isStuck = removed.length === 0 && !steps.some(({ status }) => status === 'saves');
+  return (
+    isStuck &&
+    blockers.length > 0 &&
+    `Pods cannot move because of ${someOf(
+      blockers.map(({ cause }) => cause),
+      60,
+    )}.`
+  );
+}
+
+const TITLES: Partial<Record<StepId, string>> = {
+  'instance-types': 'Cheaper node types',
+  'replicated-restarts': 'Restart replicas',
+  'right-size': 'Lower requests',
+};
+
+/** The steps that save, after an empty line. Each row adds to those above it. */
+function stepsTable({ steps, currency }: Report, width: number, room: number): string[] {
+  const saving = steps.slice(1).filter(({ status }) => status === 'saves');
+  const last = saving.at(-1)?.monthlySaving;
+  if (!last) return [];
+  const rows = saving.map((step, i) => {
+    const previous = saving[i - 1] ?? steps[0];
+    const given = flagsWithValues(previous);
+    return {
+      title: `  ${TITLES[step.id] ?? step.title}`,
+      adds: `+${roughly(addedBy(steps, step) ?? '0')}`,
+      catches: catchesOf(step, previous.effects),
+      flags: flagsWithValues(step).filter((flag) => !given.includes(flag)),
+    };
+  });
+  const head = {
+    title: `Save up to ${roughly(last)} ${currency}`,
+    adds: 'Adds',
+    catches: ['Catch'],
+    flags: [rows.length > 1 ? 'Add, with those above' : 'Add'],
+  };
+  const all = [head, ...rows];
+  const widest = (texts: string[]): number => Math.max(...texts.map(({ length }) => length));
+  const titleWidth = widest(all.map(({ title }) => title));
+  const addsWidth = widest(all.map(({ adds }) => adds));
+  const catchWidth = widest(all.flatMap(({ catches }) => catches));
+  const flagWidth = width - titleWidth - addsWidth - catchWidth - 6;
+  const [heading, ...lines] = all.map(({ title, adds, catches, flags }) => {
+    const left = `${title.padEnd(titleWidth)}  ${adds.padStart(addsWidth)}  `;
+    if (flagWidth < widest(all.flatMap((row) => row.flags)))
+      return [
+        left.trimEnd(),
+        ...(title === head.title ? [] : wrapped([...catches, flags.join(' ')].join('; '), width, '    ')),
+      ];
+    const cells = flags.join(' ').length <= flagWidth ? [flags.join(' ')] : flags;
+    return Array.from({ length: Math.max(catches.length, cells.length) }, (_, i) =>
+      `${i === 0 ? left : ' '.repeat(left.length)}${(catches[i] ?? '').padEnd(catchWidth)}  ${cells[i] ?? ''}`.trimEnd(),
+    );
+  });
+  return [
+    '',
+    ...heading,
+    ...fitted(lines, room - 2, (count) => `  ${counted(count, 'more steps')}: -o wide`),
+  ];
+}
+
+function flagsWithValues({ flags }: Step): string[] {
+  return flags
+    .join(' ')
+    .split(/ (?=--)/)
+    .filter(Boolean);
+}
+
+/** What a step's plan does that the plan before it does not, or does less. */
+function catchesOf({ id, effects, plan, changes = [] }: Step, before?: Effects): string[] {
+  if (!effects) return [];
+  const { newNodes, restarts, wiped, usesSpot, usesArm } = effects;
+  const isDown = plan?.options.allowRecreate === true;
+  const opens = newNodes > 0 && counted(newNodes, 'new nodes');
+  return [
+    id === 'instance-types' && opens,
+    id === 'right-size' && `patch ${counted(changes.length, 'workloads')}`,
+    usesArm && !before?.usesArm && 'needs arm64 images',
+    usesSpot && (id === 'spot' || !before?.usesSpot) && 'can be reclaimed',
+    restarts > 0 &&
+      (id.endsWith('restarts') || !before?.restarts) &&
+      (isDown ? `${counted(restarts, 'pods')} briefly down` : counted(restarts, 'restarts')),
+    wiped.some((name) => !before?.wiped.includes(name)) && 'emptyDir data lost',
+    id !== 'instance-types' && !before?.newNodes && opens,
+  ].filter((text) => text !== false);
+}

@@ -1,0 +1,212 @@
+/** Selects what a reader must know before deciding: what the plan does, and what makes its figures doubtful. */
+
+import { isReplicatedOnly } from '../../model/options/restarts.ts';
+import type { Move, Plan } from '../../model/plan.ts';
+import { countReplicas } from '../../model/replicas/placement.ts';
+import { refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
+import { ownerKey } from '../rebind.ts';
+import type { Solved } from '../solve-request.ts';
+import { byProtection, isProtectionWarning, movedUnprotected, ofMoved } from '../unprotected.ts';
+import { CHANGE, WHAT_IF } from '../what-if.ts';
+import { TIGHT_PACKING } from './advice.ts';
+import type { Effects, Report, ReportWarning, Risk, StepId } from './format.ts';
+import { failingText } from './resilience.ts';
+import { STEPS } from './step-rules.ts';
+import { isLikelyMistake, sameWarnings, someOf } from './wording.ts';
+
+/** Characters for the names in one risk. */
+const NAMES = 30;
+
+/** These describe the cluster or how it was read. They neither harm a plan nor make its figures wrong. */
+const INFORMATIVE = new Set([
+  ...['absent-kind', 'all-pinned', 'billed-per-pod', 'bound-volume', 'capacity-buffer', 'cron-job'],
+  ...['leaving-pods', 'left-to-karpenter', 'minimum-saving', 'node-not-ready', 'node-replaced'],
+  ...['node-reserved', 'node-starting', 'nominated-node', 'pool-frozen', 'price-estimated', 'rollout-failed'],
+  ...['split-workload', 'system-pool', 'template-requests', 'unsupported', 'usage', 'vpa-requests'],
+  ...['catalog', 'device-claims', 'unused-latency', 'unused-resource'],
+]);
+/** These matter only for a plan that moves pods. */
+const OF_MOVES = new Set([
+  ...['best-effort', 'manual-move', 'node-setup', 'pool-budget', 'resized-by-webhook', 'rollout-unknown'],
+  ...['vpa-missing'],
+]);
+/** The plan causes these. Their warnings add the figures and the remedy. */
+const SETBACKS = new Map<string, (names: string) => string>([
+  ['memory-limits', () => "Memory limits far exceed a node's memory, so pods may be evicted."],
+  ['spread-lost', (names) => `The plan gives up a preferred spread or affinity of ${names}.`],
+  ['uneven-zones', (names) => `Zones end uneven in node group ${names}, so the cloud may replace nodes.`],
+]);
+/** These have a risk with its own wording. */
+const REWORDED = new Set(['empty-dir', 'no-price', 'partial-dump']);
+
+const LACKS = {
+  readinessProbe: 'can lose requests in a move: no readiness probe',
+  preStop: 'can lose requests in a move: no preStop hook',
+  terminationGracePeriodSeconds: 'can lose requests in a move: the grace period is too short',
+  readinessGate: 'must wait for a load balancer: no readiness gate',
+  minReadySeconds: 'must wait for a load balancer: externalTrafficPolicy is Local',
+};
+
+function movesOf({ slots }: Plan): Move[] {
+  return slots.flatMap(({ moves }) => moves);
+}
+
+/** The moves that lose emptyDir data. */
+function wipingMoves({ warnings = [], alternatives, workloads }: Snapshot, plan: Plan): Move[] {
+  const owners = new Set(
+    [
+      ...warnings.filter(({ code }) => code === 'empty-dir').map(({ subject }) => subject),
+      ...(alternatives?.restartable ?? []).map((ref) => refKey(ref)),
+      ...workloads.filter(({ restarts }) => restarts).map(workloadKey),
+    ].map(ownerKey),
+  );
+  return movesOf(plan).filter(({ workload }) => owners.has(ownerKey(workload)));
+}
+
+export function effectsOf({ request, plan }: Solved): Effects {
+  const uses = (id: StepId): boolean =>
+    STEPS.find((rule) => rule.id === id)?.isUsed?.(request, plan) ?? false;
+  return {
+    newNodes: plan.opened?.length ?? 0,
+    restarts: plan.downtime,
+    wiped: ownersOf(wipingMoves(request.snapshot, plan)),
+    usesSpot: uses('spot'),
+    usesArm: uses('arm'),
+  };
+}
+
+function ownersOf(moves: readonly Move[]): string[] {
+  return [...new Set(moves.map(({ workload }) => ownerKey(workload)))];
+}
+
+/** Such as `4 pods of media/thumbnails lose their data.` */
+function podsThat(moves: readonly Move[], one: string, several: string): string {
+  const owners = ownersOf(moves);
+  const [pods, what] = [counted(moves.length, 'pods'), moves.length === 1 ? one : several];
+  return owners.length === 1
+    ? `${pods} of ${owners[0]} ${what}.`
+    : `${pods} ${what}: ${someOf(owners, NAMES)}.`;
+}
+
+type Entry = readonly [code: string, message: string | false];
+
+function from(source: Risk['source'], entries: readonly Entry[]): Risk[] {
+  return entries.flatMap(([code, message]) => (message ? [{ code, source, message }] : []));
+}
+
+function entriesOf(warnings: readonly ReportWarning[]): Entry[] {
+  return sameWarnings(warnings, NAMES).map(({ code, message }) => [code, message]);
+}
+
+/** The worst first. A warning of a kind that is not listed here counts as a doubt about the input. */
+export function risksOf(
+  solved: Solved,
+  { warnings, resilience, isTight }: Pick<Report, 'warnings' | 'resilience'> & { isTight: boolean },
+): Risk[] {
+  const { plan } = solved;
+  const { snapshot } = solved.request;
+  const subjects = (code: string): string[] => [
+    ...new Set(warnings.filter((each) => each.code === code).map(({ subject }) => subject)),
+  ];
+  const partial = subjects('partial-dump');
+  const unpriced = snapshot.nodes.flatMap(({ name, pricePerHour }) =>
+    pricePerHour === undefined ? name : [],
+  );
+  const relevant = ofMoved(warnings, plan).filter(
+    ({ code, subject }) =>
+      !(INFORMATIVE.has(code) || REWORDED.has(code) || isProtectionWarning({ code })) &&
+      !(code === WHAT_IF && subject === CHANGE) &&
+      !(OF_MOVES.has(code) && plan.slots.length === 0),
+  );
+  const isGrave = (one: ReportWarning): boolean => one.code === WHAT_IF || isLikelyMistake(one);
+  const mistakes = warnings.filter((one) => isLikelyMistake(one) && !isOfPendingPod(one, solved));
+  return [
+    ...from(
+      'plan',
+      (plan.violations ?? []).map(({ message }) => ['broken-rule', message]),
+    ),
+    ...from('input', [
+      [
+        'partial-dump',
+        partial.length > 0 && `The dump looks partial, so remove no node yet. ${partial.join('. ')}.`,
+      ],
+      ...entriesOf(relevant.filter(({ code }) => code === WHAT_IF)),
+    ]),
+    ...from('plan', harms(solved)),
+    ...from('input', [
+      ...entriesOf(mistakes),
+      [
+        'no-price',
+        unpriced.length > 0 &&
+          `No price for ${someOf(unpriced, NAMES)}. Such nodes count as free, so the plan may fill them.`,
+      ],
+    ]),
+    ...from('plan', [
+      ...(['nodeLoss', 'rollouts', 'scaleUp'] as const).map((part): Entry => {
+        const { before, after } = resilience[part];
+        return [
+          'less-room',
+          after > before &&
+            `Afterwards, ${failingText(resilience, part)}${before > 0 ? `, up from ${before}` : ''}.`,
+        ];
+      }),
+      ...byProtection(movedUnprotected(snapshot.alternatives?.unprotected, plan)).map(
+        ([protection, names]): Entry => ['unprotected', `${someOf(names, NAMES)} ${LACKS[protection]}.`],
+      ),
+      ['tight-packing', isTight && TIGHT_PACKING],
+      ...[...(plan.unmet ?? []), ...(plan.unreached ?? [])].map(({ message }): Entry => ['unmet', message]),
+      ...Array.from(SETBACKS, ([code, worded]): Entry => {
+        const names = subjects(code).flatMap((subject) => subject.split(', '));
+        return [code, names.length > 0 && worded(someOf(names, NAMES))];
+      }),
+    ]),
+    ...from('input', entriesOf(relevant.filter((one) => !isGrave(one) && !SETBACKS.has(one.code)))),
+  ];
+}
+
+function harms(solved: Solved): Entry[] {
+  const { plan } = solved;
+  const { snapshot } = solved.request;
+  const { usesSpot, usesArm } = effectsOf(solved);
+  const wiping = wipingMoves(snapshot, plan);
+  // An operator's evictable pod may have no emptyDir.
+  const whose = plan.options.restarts === 'evictable' ? ['any', 'any'] : ['its', 'their'];
+  const stopping = movesOf(plan).filter(({ mode }) => mode === 'recreate');
+  // The conversion names only so many workloads with an emptyDir, and counts the rest.
+  const hasUnnamed = snapshot.warnings?.some(
+    ({ code, message }) => code === 'empty-dir' && /^\d+ more /.test(message),
+  );
+  return [
+    [
+      'empty-dir',
+      wiping.length > 0 &&
+        podsThat(wiping, `loses ${whose[0]} emptyDir data`, `lose ${whose[1]} emptyDir data`),
+    ],
+    [
+      'empty-dir',
+      hasUnnamed === true && plan.slots.length > 0 && 'Further moved pods may lose emptyDir data.',
+    ],
+    [
+      'downtime',
+      stopping.length > 0 &&
+        (isReplicatedOnly(plan.options)
+          ? podsThat(stopping, 'restarts', 'restart, one replica of a workload at a time')
+          : podsThat(stopping, 'is briefly down', 'are briefly down')),
+    ],
+    ['arm', usesArm && 'Pods move to Arm nodes, where an image without an arm64 build does not start.'],
+    ['spot', usesSpot && 'Pods move to spot nodes, which the cloud can reclaim within minutes.'],
+  ];
+}
+
+/** A pod that asks for too much and never ran changes no saving. It is reported as pending. */
+function isOfPendingPod({ code, message }: ReportWarning, { request, plan }: Solved): boolean {
+  return (
+    code === 'implausible-amount' &&
+    !plan.options.makeRoom &&
+    !message.endsWith(' more.') &&
+    request.snapshot.workloads.some(
+      (each) => countReplicas(each) === 0 && message.startsWith(`${workloadKey(each)}: `),
+    )
+  );
+}

@@ -1,0 +1,138 @@
+import { expect, test } from 'vitest';
+import { run } from '../../../client/run.ts';
+import { condensed } from '../../../client/terminal/layout.ts';
+import { random } from '../../generate/random.ts';
+import { budget, controller, deployment, list, node, pod, statefulSet } from '../../kubernetes/objects.ts';
+import { big, harness, NO_RESERVE, priced, REGION, small, TYPE, web } from './harness.ts';
+
+const { file, restow, report } = harness(NO_RESERVE);
+const { restow: withReserve } = harness();
+const scratch = { spec: { volumes: [{ name: 'tmp', emptyDir: {} }] } };
+const service = (name: string) => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name, namespace: 'shop' },
+  spec: { selector: { app: name }, ports: [{ port: 80 }] },
+});
+const asking = (requests: object) => ({ spec: { containers: [{ name: 'main', resources: { requests } }] } });
+
+/** Both streams, in the order in which a terminal shows them. */
+async function screenOf(...argv: string[]): Promise<string> {
+  let screen = '';
+  const out = (text: string): void => {
+    screen += text;
+  };
+  await run(['plan', ...argv], { out, say: (text) => out(`${text}\n`), confirm: async () => false, env: {} });
+  const lines = screen.trimEnd().split('\n');
+  expect(lines.length, screen).toBeLessThanOrEqual(24);
+  expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+  return screen;
+}
+
+/** Long names, several kinds of pins, typos, missing prices and unprotected Services. */
+function messyCluster(seed: number) {
+  const draw = random(seed);
+  const names = Array.from(
+    { length: draw.int(4, 7) },
+    (_, i) => `ip-10-0-${i}-17.eu-central-1.compute.internal`,
+  );
+  const nodes = names.map((name, i) =>
+    node(name, {}, { labels: { [TYPE]: i === 3 && seed % 2 ? 'own' : 'm5.4xlarge', [REGION]: 'us-east-1' } }),
+  );
+  const on = (count: number) => Array.from({ length: count }, () => draw.pick(names));
+  const kinds = [
+    (name: string) => deployment(name, on(2), scratch),
+    (name: string) => [...deployment(name, on(2)), service(name)],
+    (name: string) => deployment(name, on(1), asking({ memory: '512m' })),
+    (name: string) => deployment(name, on(1), asking({})),
+    (name: string) => deployment(name, on(1), asking({ cpu: '100m', memroy: '1Gi' })),
+    (name: string) => statefulSet(name, on(1), scratch),
+    (name: string) => [
+      ...statefulSet(name, on(2)),
+      budget(name, { maxUnavailable: 1, selector: { matchLabels: { app: name } } }),
+    ],
+    (name: string) => [pod(name, undefined, { ...asking({ cpu: '500' }), status: { phase: 'Pending' } })],
+    (name: string) => [pod(name, names[0], { metadata: controller('batch/v1', 'Job', name) })],
+  ];
+  const workloads = Array.from({ length: 9 }, (_, i) =>
+    draw.pick(kinds)(`payments-reconciliation-worker-${i}`),
+  );
+  return list(nodes, ...workloads);
+}
+
+test('the example fits one screen, which has the bill, the risk, the further savings and the next command', async () => {
+  expect(await screenOf('examples/cluster/objects.json', '--work-limit', '200000')).toMatch(
+    /^Save about [\d,]+ USD a month \(\d+ %\): 3,170 today → [\d,]+, at estimated prices\n.*! \d+ pods .*emptyDir data.*Save up to.*--catalog.*Already wrong: no room for 1 pending pod.*restow apply plan.json\n$/s,
+  );
+});
+
+test.each([1, 2, 3, 4, 5])('messy cluster %i fits one screen, and loses no risk uncounted', async (seed) => {
+  const flags = [[], ['--allow-recreate', '--spot', ...NO_RESERVE], ['--make-room']][seed % 3];
+  const args = [file(messyCluster(seed)), '--work-limit', '5000', ...flags];
+  const screen = await screenOf(...args);
+  const { out } = await withReserve('plan', ...args, '-o', 'report');
+  const counted = Number(/! (\d+) more warnings?:/.exec(screen)?.[1] ?? 0);
+  const shown = (screen.match(/^ {2}! /gm)?.length ?? 0) - Math.sign(counted);
+  expect(shown + counted).toBe(JSON.parse(out).risks.length);
+  expect(screen).toMatch(/(today →|You pay).*^Next: /ms);
+});
+
+test('emptyDir data is a risk only for the pods that move', async () => {
+  const cache = deployment('cache', ['big'], scratch);
+  const messages = async (...flags: string[]) =>
+    (await report(file(list(big, small, cache)), ...flags)).risks?.filter(({ code }) => code === 'empty-dir');
+  expect(await messages()).toMatchObject([{ message: '1 pod of shop/cache loses its emptyDir data.' }]);
+  expect(await messages('--max-moves', '0')).toEqual([]);
+});
+
+test('data loss and downtime come before what only makes the cluster tighter', async () => {
+  const dump = file(list(big, small, statefulSet('db', ['big'], scratch)));
+  const { risks = [] } = await report(dump, '--allow-recreate', '--unpin', 'empty-dir');
+  expect(risks.map(({ code }) => code)).toEqual(['empty-dir', 'downtime', 'less-room']);
+});
+
+test('only warnings with the same meaning are joined', () => {
+  const warning = (subject: string, text: string) => ({ code: 'x', subject, message: subject + text });
+  expect(
+    condensed([
+      warning('a', ' (p, q): Lost.'),
+      warning('b', ': Lost.'),
+      warning('c', ': Kept.'),
+      warning('d', ' is new.'),
+    ]),
+  ).toEqual(['a, b: Lost.', 'c: Kept.', 'd is new.']);
+});
+
+test('a kind that the cluster lacks is no warning, unless the dump may have left it out', async () => {
+  const absent = async (...more: object[]) =>
+    (await report(file(list(big, small, web, ...(more as []))))).warnings.filter(
+      ({ code }) => code === 'absent-kind',
+    );
+  expect(await absent(service('other'))).toEqual([]);
+  expect(await absent()).toHaveLength(3);
+  expect((await restow('plan', file(list(big, small, web)))).err).toBe('');
+});
+
+test('a blocker promises only the nodes that nothing else keeps', async () => {
+  const dump = file(
+    list(big, priced('other', 5), small, statefulSet('db', ['big', 'other']), pod('bare', 'big')),
+  );
+  expect((await report(dump)).blockers).toMatchObject([
+    { cause: 'recreate', nodes: ['big', 'other'], alone: { nodes: ['other'], monthlyCost: '3650' } },
+    { cause: 'bare-pod', nodes: ['big'], alone: { nodes: [] } },
+  ]);
+  expect((await restow('plan', dump, '-o', 'wide')).text).toMatch(
+    /frees at most 1 node \(3,650 USD a month\).*frees no node by itself/,
+  );
+});
+
+test('a few moves are listed', async () => {
+  expect((await restow('plan', file(list(big, small, web)))).out).toContain(
+    '  Remove 1 of 2 nodes (big) by moving 1 pod. No downtime.\n    shop/web: big → small\n',
+  );
+});
+
+test('the summary shows a resource other than CPU and memory', async () => {
+  const { text } = await restow('plan', 'examples/nomad/snapshot.yaml', '--allow-recreate');
+  expect(text).toContain('Requested: memory 27 → 55 %, mhz 31 → 63 %.');
+});
