@@ -201,7 +201,7 @@ async function addWhatKeepsAnother(
   });
   const words = ({ rule, subject }: Obstacle): string => liftRule(rule).words(context.question, subject);
   if (ways.length > 0)
-    saving.message += `, since another node then stays. Both can go without one of these: ${ways.map((way) => way.map(words).join(' and ')).join('; ')}`;
+    saving.message += `, since another node then stays: ${ways.map((way) => way.map(words).join(' and ')).join('; ')}`;
 }
 
 /** The plan's objective, as the baseline for comparisons. */
