@@ -7,7 +7,7 @@ import { isRecord } from '../src/input/record.ts';
 import { ObjectSet } from '../src/kubernetes/input/object-set.ts';
 import { SETTINGS } from '../src/kubernetes/input/settings.ts';
 import type { ClusterSnapshot } from '../src/kubernetes/to-snapshot.ts';
-import { answerCheck, type CheckAnswer } from '../src/model/check/answer.ts';
+import type { CheckAnswer } from '../src/model/check/answer.ts';
 import { AMOUNT_RULES } from '../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../src/model/input/document-order.ts';
 import { ErrorList } from '../src/model/input/error-list.ts';
@@ -22,6 +22,7 @@ import { holdsSnapshot, prepareDump } from '../src/planning/input.ts';
 import type { Report } from '../src/planning/report/format.ts';
 import { createReport } from '../src/planning/report/report.ts';
 import { type Permissions, withPermissions } from '../src/planning/solve-request.ts';
+import { checkWithWarnings } from '../src/reasons/check-warnings.ts';
 import { Prices } from './cluster/prices-file.ts';
 import { planValid } from './planner/embedded.ts';
 import { errorText } from './terminal/input-errors.ts';
@@ -108,7 +109,7 @@ export function check(
   options: Options | undefined = claim?.options,
 ): CheckAnswer {
   const request = valid(readCheck({ ...requestOf(input, options), plan: claim }));
-  return answerCheck(request.snapshot, request.options, request.plan);
+  return checkWithWarnings(request.snapshot, request.options, request.plan);
 }
 
 /** Converts Kubernetes objects: a List, or an array of objects and lists. @throws InvalidInputError */

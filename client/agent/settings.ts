@@ -11,6 +11,7 @@ const ONE_OFF: Partial<Record<keyof PlanningSettings, string>> = {
   drain: 'use restow plan --drain',
   repair: 'use restow plan --repair',
   target: 'use restow plan --target',
+  from: 'use restow plan --from',
   rightSize: 'the agent plans with the requests that pods have',
   makeRoom: 'use policy.makeRoom',
 };

@@ -78,10 +78,24 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
       ],
     ];
   });
-  const { pools, openable } = options as Pick<ResolvedOptions, 'pools' | 'openable'>;
+  const { pools, openable, from } = options as Pick<ResolvedOptions, 'pools' | 'openable' | 'from'>;
+  const node = nodeRenamer(openable, rename);
   return {
     ...options,
     ...Object.fromEntries(named),
+    ...(from && {
+      from: {
+        ...from,
+        moves: from.moves.map((move) => ({
+          ...move,
+          workload: renamedWorkload(rename, move.workload),
+          from: node(move.from),
+          to: node(move.to),
+        })),
+        emptied: from.emptied?.map(node),
+        spare: from.spare?.map(node),
+      },
+    }),
     ...(pools && {
       pools: pools
         .map((pool) => ({
@@ -99,18 +113,22 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
   };
 }
 
-/** Keeps only a plan's moves and options. */
-function planOf({ slots, options }: PlanClaim, rename: Rename): PlanClaim {
-  const pools = new Set(options?.openable?.map(({ name }) => name));
-  const target = (name: string): string => {
+/** A new node keeps its number, and takes the pseudonym of its pool. */
+function nodeRenamer(openable: ResolvedOptions['openable'], rename: Rename): (name: string) => string {
+  const pools = new Set(openable?.map(({ name }) => name));
+  return (name) => {
     const pool = name.replace(/-new-\d+$/, '');
     return pools.has(pool) ? rename('node', pool) + name.slice(pool.length) : rename('node', name);
   };
+}
+
+/** Keeps only a plan's moves and options. */
+function planOf({ slots, options }: PlanClaim, rename: Rename): PlanClaim {
   const move = fields<Move>({
     workload: (ref) => renamedWorkload(rename, ref),
     replica: (name) => rename('pod', name),
     from: (name) => rename('node', name),
-    to: target,
+    to: nodeRenamer(options?.openable, rename),
     mode: same,
   });
   return {

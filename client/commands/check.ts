@@ -61,6 +61,7 @@ ${OUTPUT_HELP}`,
     const plan = claimed(cluster.origin === 'cluster' ? { ...given, slots } : given, snapshot);
     const answer = await plannerFor(values, terminal.env).check({ snapshot, plan });
     if (answer.valid && !shortfall) warnOfOtherBill(document, answer, warner(terminal));
+    for (const warning of answer.warnings ?? []) warner(terminal)(warning);
     terminal.out(
       format({ ...answer, ...(shortfall && { shortfall }) }, () => {
         if (answer.valid && shortfall) return `${shortfall}\n`;

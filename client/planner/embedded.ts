@@ -1,10 +1,10 @@
 import { loadHighs } from '../../server/highs.ts';
-import { answerCheck } from '../../src/model/check/answer.ts';
 import type { InputErrors } from '../../src/model/input-error.ts';
 import { withDefaults } from '../../src/model/options/defaults.ts';
 import { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { type PlanRequest, readCheck, readQuestion } from '../../src/model/read-question.ts';
+import { checkWithWarnings } from '../../src/reasons/check-warnings.ts';
 import { explain } from '../../src/reasons/explain.ts';
 import { readExplanationRequest } from '../../src/reasons/read-request.ts';
 import { createEngine } from '../../src/solver/highs.ts';
@@ -35,7 +35,7 @@ export const embedded: Planner = {
   async check({ snapshot, plan }) {
     const echoed = Options.safeParse(plan.options);
     const read = valid(readCheck({ snapshot, plan, ...(echoed.success && { options: echoed.data }) }));
-    return answerCheck(read.snapshot, read.options, read.plan);
+    return checkWithWarnings(read.snapshot, read.options, read.plan);
   },
 };
 

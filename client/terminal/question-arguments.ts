@@ -2,9 +2,12 @@
 import type { z } from 'zod';
 import { ReadError } from '../../src/input/read-error.ts';
 import { type JsonRecord, recordAt } from '../../src/input/record.ts';
+import { type From, startFrom } from '../../src/model/options/from.ts';
 import type { Pool } from '../../src/model/options/pools.ts';
+import { FURTHER_STEP_IDS } from '../../src/model/options/steps.ts';
 import { LATENCY_MODES, Options, STRATEGY_CHOICES } from '../../src/model/options.ts';
 import { fromText, required } from '../../src/planning/settings/text.ts';
+import { planFrom } from '../commands/plan-file.ts';
 import { type Flag, type FlagValues, flagHelp, switchFlag, UsageError, valueFlag } from './flags.ts';
 
 /** An option, or one field of it. */
@@ -54,6 +57,12 @@ const NAMED_FLAGS = {
     `when latency limits hold: ${LATENCY_MODES.join(', ')} (default: slots)`,
   ),
   'work-limit': option('workLimit', 'N', 'maximum work units, 1 to 3 microseconds each'),
+  from: {
+    ...option('from', 'PLAN', 'keep the moves of this saved plan, unless another plan is clearly better'),
+    read: (text: string) =>
+      /^\s*\{/.test(text) ? valueAt('from', 'from', undefined, text) : earlierPlan(text),
+  },
+  steps: option('steps', 'A,B', `solve only these further steps: ${FURTHER_STEP_IDS.join(', ')}, or none`),
   'include-nodes': option('include.nodes', 'A,B', 'plan only for these nodes'),
   'include-workloads': option(
     'include.workloads',
@@ -183,6 +192,11 @@ function valueAt(flag: string, key: string, field: string | undefined, text: str
       `--${flag}${isExpectation ? ` ${error.message}, not ${text}` : `: ${error.message}`}`,
     );
   }
+}
+
+function earlierPlan(file: string): From {
+  if (file === '-') throw new UsageError('--from needs a file, not standard input');
+  return startFrom(planFrom(file));
 }
 
 function poolOf(text: string, index: number): Pool {

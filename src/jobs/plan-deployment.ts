@@ -1,10 +1,15 @@
 import type { InputErrors } from '../model/input-error.ts';
+import { type From, resolveFrom, startFrom } from '../model/options/from.ts';
 import type { Options } from '../model/options.ts';
+import type { Plan } from '../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../model/read-question.ts';
-import { addPlan } from '../store/deployment-plans.ts';
+import { addPlan, deploymentPlan } from '../store/deployment-plans.ts';
 import { deploymentText, type KnownDeployment } from '../store/deployments.ts';
 import type { Statement, TenantStore } from '../store/tenant-store.ts';
 import { createJob } from './create-job.ts';
+
+/** Characters. A longer plan would not fit into a request's memory beside its snapshot. */
+const LONGEST_PLAN = 4_000_000;
 
 /**
  * The request for a deployment's latest snapshot and stored options. The options may name objects that no longer
@@ -16,14 +21,28 @@ export async function latestQuestion(
   { deployment, snapshot }: KnownDeployment,
   changes: Options = {},
 ): Promise<PlanRequest | InputErrors> {
+  const from = await lastPlanOf(store, { deployment, snapshot });
   const [state, options] = await Promise.all([
     deploymentText(store, deployment.id, snapshot.digest),
     deployment.options === null ? null : deploymentText(store, deployment.id, deployment.options),
   ]);
   return readQuestion({
     snapshot: JSON.parse(state ?? '{}'),
-    options: { ...JSON.parse(options ?? '{}'), ...changes },
+    options: { ...(from && { from }), ...JSON.parse(options ?? '{}'), ...changes },
   });
+}
+
+/** The plan to start from. For an unchanged snapshot it is the one that the last plan started from, so the request is equal. */
+async function lastPlanOf(
+  store: TenantStore,
+  { deployment, snapshot }: Pick<KnownDeployment, 'deployment' | 'snapshot'>,
+): Promise<From | undefined> {
+  const last = await deploymentPlan(store, deployment.id, 'latest');
+  if (!last || last.state === 'applied') return undefined;
+  const json = await deploymentText(store, deployment.id, last.id);
+  if (json === null || json.length > LONGEST_PLAN) return undefined;
+  const plan: Plan = JSON.parse(json);
+  return last.snapshot === snapshot.id ? plan.options.from : resolveFrom(startFrom(plan));
 }
 
 /**

@@ -3,6 +3,7 @@ import { formatMoney, MONEY_SCALE, minBigint, money, parseMoney } from './decima
 import { choices, type ResolvedChoices, resolveChoices } from './options/choices.ts';
 import { withoutPlaceholders } from './options/placeholders.ts';
 import { mayShrink, separatePools } from './options/separate-pools.ts';
+import { Steps } from './options/steps.ts';
 import { Exclusion, Inclusion, type ResolvedExclusion, resolveExclusion } from './options/taking-part.ts';
 import { countMovable, emptiableNodes, type MayMove, occupiedNodes } from './replicas/placement.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -112,6 +113,7 @@ export const Options = z
       .boolean()
       .optional()
       .describe('Whether to report the savings of partial plans in `savingCurve`. Default false.'),
+    steps: Steps.optional(),
   })
   .meta({ id: 'Options' });
 export type Options = z.infer<typeof Options>;

@@ -1,3 +1,4 @@
+import type { From } from './options/from.ts';
 import type { OpenablePool } from './options/openable.ts';
 import type { LatencyMode, ResolvedOptions } from './options.ts';
 import type { Links } from './problem/bandwidth.ts';
@@ -161,6 +162,12 @@ export interface Problem extends SideRules, Links {
    * The option `target`: where replicas are to be in the end, [workload] → [node] → replicas. Workloads that are not named stay.
    */
   readonly target?: ReadonlyMap<number, ReadonlyMap<number, number>> | undefined;
+  /** The option `from`. Only `auto` reads it. */
+  readonly from?: From | undefined;
+  /** 1 for the nodes of `openable`, [node]. Only `auto` has it. */
+  readonly isNew?: Uint8Array | undefined;
+  /** Makes the problem of the same request without `openable`. It has the same groups. */
+  readonly withoutNewNodes?: (() => Problem) | undefined;
   /**
    * A penalty, in money units, if no replica of the workload moves. Only `src/reasons/` sets it. `exact` and `ilp`
    * optimize for it; the other engines only add it to a plan's price.

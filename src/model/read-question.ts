@@ -12,6 +12,7 @@ import { structureOf, unknownFieldText } from './input/structure.ts';
 import { impossibleTarget, targetWithStrategy } from './input/target.ts';
 import type { InputErrors } from './input-error.ts';
 import { withDefaults } from './options/defaults.ts';
+import { startFrom } from './options/from.ts';
 import type { Options } from './options.ts';
 import { PlanClaim } from './plan.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -51,8 +52,9 @@ export function questionErrors(body: unknown, required: readonly string[], optio
   const lists = [fieldErrors(body, required, optional)];
   const input = field(body, 'snapshot');
   const given = field(body, 'options');
-  const options = given === undefined ? {} : given;
-  const inOptions = optionsErrors(options, ['options']);
+  const inPlan = new ErrorList(['options', 'from']);
+  const options = withStart(given === undefined ? {} : given, inPlan);
+  const inOptions = inPlan.total > 0 ? inPlan : optionsErrors(options, ['options']);
   lists.push(inOptions);
   if (input === undefined)
     return { lists, question: { snapshot: { nodes: [], workloads: [] }, options } as PlanRequest };
@@ -62,6 +64,14 @@ export function questionErrors(body: unknown, required: readonly string[], optio
   if (inOptions.total === 0) lists.push(...choiceErrors(request, input, indexOf));
   if (!hasErrors(lists)) request.options = withDefaults(part, request.options);
   return { lists, question: request };
+}
+
+/** The options, with a whole plan in `from` reduced to what the search needs. */
+function withStart(options: unknown, errors: ErrorList): unknown {
+  const from = field(options, 'from');
+  if (field(from, 'slots') === undefined) return options;
+  checkPlan(from, [], errors);
+  return errors.total > 0 ? options : { ...(options as object), from: startFrom(from as PlanClaim) };
 }
 
 /**

@@ -21,6 +21,7 @@ import {
   podDemands,
   selectorOfTerm,
   selects,
+  ZONE,
 } from '../model/scheduling/pod-selection.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
@@ -36,6 +37,7 @@ export interface SimpleReason {
     | 'commitment'
     | 'traffic'
     | 'no-node'
+    | 'zone'
     | 'no-room'
     | 'other';
   readonly message: string;
@@ -68,6 +70,7 @@ export function simpleReasons(given: Snapshot, plan: Plan): Map<string, SimpleRe
           placement.pinReason(node) ??
           placement.policyReason(node) ??
           placement.bill(node) ??
+          placement.zoneReason(node) ??
           placement.noTargetReason(node) ??
           placement.fallbackReason(node),
       ]),
@@ -87,6 +90,7 @@ class FinalPlacement {
   readonly #arrivals: ReadonlyMap<string, readonly string[]>;
   /** Nodes that accept pods, also those that the plan removes. */
   readonly #schedulable: readonly Node[];
+  readonly #byZone: ReadonlyMap<string | undefined, readonly Node[]>;
   readonly #margins: BillMargins | undefined;
   readonly #allowed = new Map<string, readonly Node[]>();
   readonly #free = new Map<string, ReadonlyMap<Node, bigint>>();
@@ -112,6 +116,7 @@ class FinalPlacement {
       ({ name, billedWhenEmpty }) =>
         !removed.has(name) && (billedWhenEmpty !== false || this.#hosted.has(name)),
     );
+    this.#byZone = Map.groupBy(this.nodes, ({ labels }) => labels?.[ZONE]);
     this.#schedulable = after.nodes.filter(
       ({ name, ready, unschedulable }) => ready !== false && !unschedulable && !this.#excluded.has(name),
     );
@@ -173,6 +178,26 @@ class FinalPlacement {
       if (message) return { kind: 'traffic', message };
     }
     return undefined;
+  }
+
+  /** The reason if the node is one of two in its zone, and the pods of a zone spread must survive the loss of either. */
+  zoneReason(node: Node): SimpleReason | undefined {
+    const { reserve } = this.#plan.options;
+    if (!reserve?.nodeLoss) return undefined;
+    const zone = node.labels?.[ZONE];
+    const pair = this.#byZone.get(zone) ?? [];
+    if (zone === undefined || pair.length !== 2 || this.#byZone.size < 2) return undefined;
+    if (pair.some(({ name }) => reserve.nodes?.includes(name) === false)) return undefined;
+    const spread = pair
+      .flatMap(({ name }) => this.#hosted.get(name) ?? [])
+      .find(
+        ({ workload }) =>
+          podDemands(workload).constraints.some(
+            ({ topologyKey, maxSkew }) => topologyKey === ZONE && maxSkew === 1,
+          ) && replicasOf(workload).length >= this.#byZone.size,
+      );
+    const message = `${zone} needs two nodes, so that the zone spread of ${spread && workloadKey(spread.workload)} survives the loss of one`;
+    return spread && { kind: 'zone', message };
   }
 
   /** The reason if one of the node's pods fits on no other node. */

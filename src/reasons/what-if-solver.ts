@@ -217,7 +217,7 @@ export class WhatIfSolver {
   /** Translates the request. Undefined if no work is left. */
   #problemOf({ snapshot, options }: PlanRequest): Problem | undefined {
     if (this.limit <= 0) return undefined;
-    const problem = toProblem(snapshot, resolveOptions(snapshot, options));
+    const problem = toProblem(snapshot, resolveOptions(snapshot, { ...options, from: undefined }));
     this.#spend(translationWork(problem));
     return problem;
   }

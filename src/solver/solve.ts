@@ -24,7 +24,8 @@ import { billWarnings } from '../model/warnings/bill.ts';
 import { deviceWarnings } from '../model/warnings/devices.ts';
 import { stressWarnings } from '../model/warnings/stress.ts';
 import { warningsOf } from '../model/warnings/warnings.ts';
-import { catalogProblem } from './auto/selection/catalog.ts';
+import { followsEarlier } from './auto/resume.ts';
+import { catalogProblem, MANY_REPLICAS } from './auto/selection/catalog.ts';
 import { balanced } from './balance/balance.ts';
 import { billOfEnd, endStateOf, endStateWith, scoreOfEnd } from './end-state.ts';
 import type { Engine } from './highs.ts';
@@ -114,8 +115,6 @@ function withCheckerFindings(
   };
 }
 
-const MANY_REPLICAS = 10_000;
-
 /**
  * Computes the plan. This is a separate function so that the problem's memory is freed before the checker allocates
  * its own.
@@ -127,7 +126,7 @@ async function solveUnchecked(
   solverVersion: string,
   onProgress?: OnProgress,
 ) {
-  // The canonical snapshot is a quarter of a large run's memory, so such a run makes it again afterwards.
+  // A large run makes the canonical snapshot again afterwards.
   const prepared = await prepare(snapshot, options, solverVersion).then(({ canonical, ...rest }) => ({
     ...rest,
     canonical: totalReplicas(snapshot.workloads) > MANY_REPLICAS ? undefined : canonical,
@@ -206,11 +205,13 @@ export function draft({ canonical, resolved, identity, problem }: Prepared, run:
     ...(resolved.makeRoom || resolved.keepRoom ? [] : noPlanWarning(problem, run)),
     ...deviceWarnings(canonical),
   ];
+  // The earlier plan was balanced already, and its moves are to stay.
+  const isKept = problem.from && followsEarlier(problem, outcome.schedule);
   const plan = toPlan(
     problem,
     canonical,
     resolved,
-    withPlaces(problem, resolved, balanced(problem, canonical, resolved, outcome)),
+    withPlaces(problem, resolved, isKept ? outcome : balanced(problem, canonical, resolved, outcome)),
     warnings,
     identity,
   );
@@ -309,7 +310,10 @@ function noPlanWarning(problem: Problem, { strategy, schedule, bounds }: Ended):
   const [value] = levelsOf(problem, scoreOf(problem, schedule));
   const gap = (value - bounds[0]) / value;
   if (!(gap >= LARGE_GAP)) return [];
-  const message = `The search found no move that pays, but could not rule out a plan that is up to ${Math.round(100 * gap)}% cheaper. A higher work limit searches longer`;
+  const caveat = problem.reserve
+    ? '. That includes plans whose reserve holds only in a favourable order of pods'
+    : '';
+  const message = `The search found no move that pays, but could not rule out a plan that is up to ${Math.round(100 * gap)}% cheaper${caveat}. A higher work limit searches longer`;
   return [{ code: 'no-plan-found', subject: 'workLimit', message }];
 }
 

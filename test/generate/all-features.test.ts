@@ -14,7 +14,7 @@ const LEFT_OUT: Record<string, string[]> = {
   replica: ['name', 'movableReason', 'device'],
   call: [],
   pool: ['listPricePerHour', 'licencePerHour', 'location', 'capacityType', 'taints'],
-  options: ['strategy', 'workLimit', 'include', 'exclude', 'ignorePriorityBelow', 'target'],
+  options: ['strategy', 'workLimit', 'include', 'exclude', 'ignorePriorityBelow', 'target', 'from', 'steps'],
 };
 
 const requests = Array.from({ length: 1500 }, (_, seed) => allFeatures(seed, seed % 10 ? 'tiny' : 'larger'));

@@ -81,6 +81,14 @@ export const SAMPLE_SETTINGS: Record<SettingName, Sample> = {
   communicationPrice: scalar('--communication-price', '0.001'),
   bandwidthHeadroom: scalar('--bandwidth-headroom', 10),
   target: asJson('--target', [{ workload: 'shop/web', nodes: { a: 1, b: 1 } }]),
+  from: asJson('--from', {
+    moves: [{ workload: 'shop/web', from: 'a', to: 'b', slot: 1 }],
+    emptied: ['a'],
+    spare: [],
+    gapPpm: 0,
+    age: 1,
+  }),
+  steps: { value: ['spot', 'arm'], text: 'spot,arm', flags: ['--steps', 'spot,arm'] },
   keepSpread: on('--pack', false),
   savingCurve: on('--saving-curve'),
 };

@@ -1,6 +1,7 @@
 import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import hand from '../../examples/hand/snapshot.json';
+import type { Plan } from '../../src/model/plan.ts';
 import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { keyOf } from './key-of.ts';
@@ -365,4 +366,17 @@ test('a plan made in the meantime does not block a claim', async () => {
   expect([await renewed.json(), await ended.json()]).toMatchObject([{ id }, { id, state: 'applied' }]);
   expect(await (await ask('GET', '/plans/latest')).json()).toMatchObject({ id: newer.id });
   expect((await ask('POST', '/plans/latest/claims/7/end', { result: 'applied' }, agent)).status).toBe(409);
+});
+
+test('a plan starts from the last one, and an unchanged snapshot gives the same request', async () => {
+  const { ask, plan } = await start();
+  const next = async () =>
+    (await (await ask('GET', `/plans/${(await plan()).id}`)).json<{ plan: Plan }>()).plan;
+  const first = await next();
+  expect((await next()).questionDigest).toBe(first.questionDigest);
+  await ask('PUT', '/snapshot', grown);
+  const later = await next();
+  expect([first.options.from, later.options.from?.moves.length]).toEqual([undefined, first.objective.moves]);
+  expect(later.placement).toEqual(first.placement);
+  expect((await next()).questionDigest).toBe(later.questionDigest);
 });

@@ -1,11 +1,12 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { snapshotDigest } from '../../model/canonical.ts';
-import { answerCheck, MAX_VIOLATIONS } from '../../model/check/answer.ts';
+import { MAX_VIOLATIONS } from '../../model/check/answer.ts';
 import { Options } from '../../model/options.ts';
 import { Level, NodePrice, Plan, PlanClaim, Slot } from '../../model/plan.ts';
 import { readCheck } from '../../model/read-question.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { Violation } from '../../model/violation.ts';
+import { checkWithWarnings } from '../../reasons/check-warnings.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
@@ -61,6 +62,10 @@ const Check = z
       .array(Violation)
       .describe('Violations that existed before the plan. They do not make it invalid.'),
     recomputed: Recomputed,
+    warnings: z
+      .array(z.string())
+      .optional()
+      .describe('Risks of a valid plan, such as a reserve that holds only in a favourable order of pods.'),
   })
   .meta({ id: 'Check' });
 
@@ -84,7 +89,7 @@ export function checks(app: OpenAPIHono<AppEnv>, { maxBodyBytes }: Pick<Service,
     async (context) => {
       const body = await readBody(context.req.raw, maxBodyBytes);
       const { snapshot, options, plan } = readInput(body, (value) => readCheck(withEchoedOptions(value)));
-      const answer = answerCheck(snapshot, options, plan, await snapshotDigest(snapshot, options));
+      const answer = checkWithWarnings(snapshot, options, plan, await snapshotDigest(snapshot, options));
       return context.json<z.infer<typeof Check>>(answer);
     },
   );

@@ -16,6 +16,8 @@ export interface CheckAnswer {
   total: number;
   inherited: Violation[];
   recomputed: Omit<Recomputed, 'inherited'>;
+  /** Risks of a valid plan. The checker itself sets none. */
+  warnings?: string[];
 }
 
 /** @param digest of the snapshot: a plan that states another one was made for another snapshot. */

@@ -3,6 +3,7 @@ import { byName } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { Money } from '../values/amounts.ts';
 import { Budgets, type ResolvedBudgets, resolveBudgets } from './budgets.ts';
+import { From, resolveFrom } from './from.ts';
 import { GpuHeadroom, resolveGpuHeadroom } from './gpu-headroom.ts';
 import { Headroom, resolveHeadroom } from './headroom.ts';
 import { MinimumSaving, type ResolvedMinimumSaving, resolveMinimumSaving } from './minimum-saving.ts';
@@ -41,6 +42,7 @@ export const choices = {
   communicationPrice: CommunicationPrice.optional(),
   bandwidthHeadroom: BandwidthHeadroom.optional(),
   target: Target.optional(),
+  from: From.optional(),
 };
 
 export interface Choices {
@@ -62,6 +64,7 @@ export interface Choices {
   communicationPrice?: string | number | undefined;
   bandwidthHeadroom?: number | undefined;
   target?: Target | undefined;
+  from?: From | undefined;
 }
 
 /** An option that is not in force is absent. */
@@ -85,6 +88,7 @@ export interface ResolvedChoices {
   communicationPrice?: string;
   bandwidthHeadroom?: number;
   target?: Target;
+  from?: From;
 }
 
 /** @param movable replicas that may move */
@@ -116,6 +120,8 @@ export function resolveChoices(snapshot: Snapshot, given: Choices, movable: numb
     communicationPrice: resolvePreferencePrice(given.communicationPrice),
     bandwidthHeadroom: given.bandwidthHeadroom || undefined,
     target: resolveTarget(given.target ?? []),
+    // The other questions have one right answer, whatever was planned before.
+    from: given.drain?.nodes.length || given.repair || given.makeRoom ? undefined : resolveFrom(given.from),
   } satisfies { [Name in keyof ResolvedChoices]-?: unknown };
   return Object.fromEntries(Object.entries(resolved).filter(([, value]) => value !== undefined));
 }

@@ -3,6 +3,7 @@ import { LIMITS } from '../limits.ts';
 import { LATENCY_MODES, LexicographicObjective, STRATEGY_CHOICES } from '../options.ts';
 import { Amount } from '../values/amounts.ts';
 import { ResolvedBudgets } from './budgets.ts';
+import { From } from './from.ts';
 import { GpuHeadroom } from './gpu-headroom.ts';
 import { Headroom } from './headroom.ts';
 import { ResolvedNodes } from './node-choice.ts';
@@ -63,5 +64,6 @@ export const ResolvedOptionsEcho = z
     communicationPrice: Amount.optional(),
     bandwidthHeadroom: z.int().optional(),
     target: Target.optional(),
+    from: From.optional(),
   })
   .meta({ id: 'ResolvedOptions', description: 'The effective options, including defaults.' });

@@ -93,6 +93,7 @@ const KEEPERS: Partial<Record<SimpleReason['kind'], string>> = {
   'no-price': 'there is no price for',
   commitment: 'commitments already pay for',
   traffic: 'the cost of traffic keeps',
+  zone: 'zone spreads that must survive a node loss keep',
   'no-node': 'pods that may run nowhere else keep',
 };
 
@@ -107,6 +108,8 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
     return warnings.some(({ code }) => code === 'partial-dump')
       ? 'the dump lacks pods, so no node is offered for removal'
       : 'every node is protected from removal';
+  if (reasons.every(({ kind }) => kind === 'zone'))
+    return 'each zone needs two nodes to survive the loss of one';
   const open = unsettled(plan);
   if (open) return open;
   // If some node's pods would fit, a lack of room on the others is not the reason.

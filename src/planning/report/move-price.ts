@@ -23,7 +23,7 @@ export async function moreMoves(
   solve: Solve,
 ): Promise<Report['moreMoves']> {
   const { objective, strategy, maxMoves } = solved.plan.options;
-  if (objective.kind !== 'weighted' || strategy !== 'auto') return undefined;
+  if (objective.kind !== 'weighted' || strategy !== 'auto' || first.request.options.steps) return undefined;
   const least = (billToday(first) * LEAST_PERCENT) / 100n;
   const price = money(objective.alpha);
   // An optimal plan passes up a saving only if the moves for it count for more.

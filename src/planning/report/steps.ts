@@ -64,7 +64,7 @@ export async function furtherSteps(
 ): Promise<Step[]> {
   const { plan } = first;
   if (!OPTIMIZING.includes(plan.options.strategy)) return [];
-  const { snapshot, options } = first.request;
+  const { snapshot, options } = withoutEarlier(first.request);
   const isLong = (options.workLimit ?? 0) > DEFAULT_WORK_LIMIT;
   let reached: Reached = {
     request: {
@@ -76,7 +76,8 @@ export async function furtherSteps(
     figures: figuresOf(plan, plan, first),
   };
   const steps: Step[] = [];
-  for (const rule of STEPS.filter(({ isListed }) => isListed?.(first.request) ?? true)) {
+  const chosen = STEPS.filter(({ id }) => options.steps?.some((one) => one === id) ?? true);
+  for (const rule of chosen.filter(({ isListed }) => isListed?.(first.request) ?? true)) {
     const [step, next] = await tryStep(rule, reached, first, solve);
     steps.push(step);
     onStep?.(step);
@@ -143,13 +144,19 @@ async function tryStep(
 }
 
 /** The request for a short search. */
-export function briefly({ request: { snapshot, options }, plan }: Solved): PlanRequest {
+export function briefly({ request, plan }: Solved): PlanRequest {
+  const { snapshot, options } = withoutEarlier(request);
   const replicas = totalReplicas(snapshot.workloads);
   const workLimit = Math.min(
     options.workLimit ?? DEFAULT_WORK_LIMIT,
     Math.max(BRIEF_WORK.base + BRIEF_WORK.perReplica * replicas, Math.round(plan.work * BRIEF_WORK.share)),
   );
   return { snapshot, options: { ...options, workLimit, savingCurve: false } };
+}
+
+/** An earlier plan answers only the question of the report's own plan. */
+function withoutEarlier({ snapshot, options: { from: _, ...options } }: PlanRequest): PlanRequest {
+  return { snapshot, options };
 }
 
 function isIncluded(id: StepId, { snapshot, options }: PlanRequest): boolean {

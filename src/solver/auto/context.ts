@@ -19,6 +19,7 @@ export class Context {
   isRelaxation = false;
   #model: SelectionModel | undefined;
   #replicas: Replicas | undefined;
+  #withoutNewNodes: Context | undefined;
   #cells: { readonly value: Cells | undefined } | undefined;
 
   constructor(problem: Problem, engine: Engine, isExhaustive: boolean, phases: readonly PipelinePhase[]) {
@@ -56,6 +57,13 @@ export class Context {
   get cells(): Cells | undefined {
     this.#cells ??= { value: cellsOf(this.model.fleet) };
     return this.#cells.value;
+  }
+
+  /** The same request without `openable`, at the default work limit. */
+  get withoutNewNodes(): Context {
+    const { problem, engine, phases } = this;
+    this.#withoutNewNodes ??= new Context(problem.withoutNewNodes?.() ?? problem, engine, false, phases);
+    return this.#withoutNewNodes;
   }
 
   /** The same request without the final rules. @param lossCase keeps it from choosing nodes that are too large for them */

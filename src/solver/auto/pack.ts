@@ -275,7 +275,8 @@ function* moveTo({ model }: Context, attempts: Attempts, packing: Packing, targe
   attempts.held = [...attempts.held, ...held.map((node) => columnOf[node])];
 }
 
-function* schedule(
+/** Orders the moves and offers the plan. Moves without a slot are taken out, and the rest is ordered again. */
+export function* schedule(
   state: State,
   packing: Packing,
   annealing: Annealing,

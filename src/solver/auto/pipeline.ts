@@ -9,7 +9,9 @@ import { scoreOf } from '../objective.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import { decode, encode } from './codec.ts';
 import { Context, type PipelinePhase, type StageEnd } from './context.ts';
-import { nextStage, PHASES, startState } from './phases.ts';
+import { PHASES } from './phases.ts';
+import { chosenPlan } from './resume.ts';
+import { nextStage, startState } from './stages.ts';
 import type { State } from './state.ts';
 
 /**
@@ -62,13 +64,14 @@ async function step(
   const { state, done } = run.checkpoint;
   if (!done) paused.set(after, run);
   const weights = weightsOf(problem);
-  const { value } = toIncumbent(problem, weights, state.best);
+  const best = chosenPlan(problem, state);
+  const { value } = toIncumbent(problem, weights, best);
   return {
     state: after,
-    best: state.best,
+    best,
     bounds: state.bounds,
     done,
-    proved: isProved(levelsOf(problem, scoreOf(problem, state.best)), state.bounds),
+    proved: isProved(levelsOf(problem, scoreOf(problem, best)), state.bounds),
     binding: state.binding ?? bindingOf(problem, weights, value, true),
     work: spent,
     ...(state.engineFailed !== undefined && { engineFailed: state.engineFailed }),
@@ -121,5 +124,6 @@ function copy(state: State): State {
     cuts: [...state.cuts],
     attempts: state.attempts.map((attempts) => ({ ...attempts })),
     relaxed: state.relaxed && copy(state.relaxed),
+    floor: state.floor && copy(state.floor),
   };
 }

@@ -38,6 +38,12 @@ export interface State {
   delegate?: Delegate | undefined;
   /** From the last bound. */
   prospects?: readonly Prospect[] | undefined;
+  /** With the option `from`: the earlier plan after its repair. */
+  kept?: Schedule;
+  /** The pipeline on the problem without new nodes. */
+  floor?: State | undefined;
+  /** What the phase `swap` has learned. */
+  swaps?: SwapMemory | undefined;
   /** The pipeline on the problem without its final rules. */
   relaxed?: State | undefined;
 }
@@ -71,6 +77,13 @@ export interface Attempts {
   losses?: number;
   /** Nodes of each column to try next, from the integer program of a pool or of the regions. */
   suggested?: number[] | undefined;
+}
+
+export interface SwapMemory {
+  /** How many of its largest nodes a fleet should have to spare. It grows on failure. */
+  readonly losses: number;
+  /** How often the fleets of each price have failed. */
+  readonly failures: readonly (readonly [price: number, count: number])[];
 }
 
 export interface Delegate {

@@ -107,12 +107,12 @@ function* solveMaster(
     const goal: Goal = {
       alpha,
       pool,
+      opensNone,
       restrictions: {
         least,
         margin,
         cuts: [...attempts.failures, ...guesses],
         learnsCuts: !isBrief,
-        opensNone,
         losses: Math.max(1, losses * inTurn(VARIATION.heldBackShare, attempts.idle)),
       },
     };

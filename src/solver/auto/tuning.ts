@@ -143,5 +143,22 @@ export const FINAL_RULES = {
  */
 export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04, marginReplicas: 6 };
 
+/**
+ * The work of the phase `swap`: `perGap` for the gap above `enoughGap`, up to a limit. That grows with the square of the
+ * replicas to `most`, and falls to nothing between `fadesFrom` and `fadesTo` replicas, where one node hardly matters.
+ */
+export const SWAPS = {
+  perGap: 20_000_000,
+  enoughGap: 0.01,
+  perSquare: 100,
+  most: 400_000,
+  fadesFrom: 400,
+  fadesTo: 1200,
+  /** It returns to the best plan so many times within its limit. */
+  stages: 4,
+  /** With a work limit of the user's, it ends after this many stages without a gain. */
+  patience: 60,
+};
+
 /** The phase `enumerate` runs up to this many movable replicas, and gives up after this much work. */
 export const ENUMERATION = { replicas: 7, work: 1_500_000 };

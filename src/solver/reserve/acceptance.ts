@@ -1,6 +1,14 @@
 import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { ScheduleRow } from '../schedule.ts';
-import { lossOf, type Pod, podsOf, type ReservedProblem, restrictedIn, type Scenario } from './scenarios.ts';
+import {
+  isRestricted,
+  lossOf,
+  type Pod,
+  podsOf,
+  type ReservedProblem,
+  type Scenario,
+  widestReach,
+} from './scenarios.ts';
 import { type Order, type Run, Simulation } from './simulation.ts';
 
 /** The test of whether a placement keeps the reserve. */
@@ -11,9 +19,11 @@ interface Memo {
   readonly orders: Map<number, readonly Order[]>;
 }
 
-/** In a cluster of so few nodes, one order says little about the next, and more orders are cheap to try. */
-const FEW_NODES = 24;
-const SHUFFLES = Array.from({ length: 12 }, (_, seed) => seed);
+/**
+ * The fewer nodes share the free room, the less one order says about the next. So a small cluster is tested in `most`
+ * random orders, and a larger one in one order less for every `nodesPerOrder` nodes above `nodes`.
+ */
+const SHUFFLES = { most: 20, nodes: 24, nodesPerOrder: 6 };
 
 const memos = new WeakMap<Reserve, Memo>();
 
@@ -33,18 +43,37 @@ export function requiredOrders(problem: ReservedProblem, scenario: Scenario): re
   const { start, orders } = memoOf(problem);
   if (!orders.has(lost)) {
     const before = lost < 0 ? podsOf(problem).growth : lossOf(problem.reserve, lost, start.residents[lost]);
-    const unfavourable: Order[] = [
-      'crowding',
-      'cautious',
-      ...(start.nodes.length <= FEW_NODES ? SHUFFLES : []),
-    ];
+    const fewer = Math.max(0, Math.floor((start.nodes.length - SHUFFLES.nodes) / SHUFFLES.nodesPerOrder));
+    const seeds = Array.from({ length: SHUFFLES.most - fewer }, (_, seed) => seed);
+    const unfavourable: Order[] = ['crowding', 'cautious', ...seeds];
     orders.set(
       lost,
-      unfavourable.filter((order) => start.run(before, order).pending.length === 0),
+      unfavourable.filter((order) => start.pendingSize(before, order) === 0),
     );
   }
-  const isCrowded = pods.some(restrictedIn(scenario));
-  return (orders.get(lost) as readonly Order[]).filter((order) => isCrowded || order === 'cautious');
+  const widest = widestReach(pods);
+  const isCrowded = pods.some((pod) => isRestricted(pod, widest));
+  return (orders.get(lost) as readonly Order[]).filter((order) => isCrowded || order !== 'crowding');
+}
+
+/** The share of node losses that leave a pod Pending in random orders, and some of them. Each seed stands for an order. */
+export function strandingOf(
+  simulation: Simulation,
+  seeds: readonly number[],
+): { share: number; examples: [Scenario, Order][] } {
+  const losses = simulation.scenarios().filter(({ lost }) => lost >= 0);
+  const failed = losses.map((loss) => seeds.filter((seed) => simulation.pendingSize(loss, -2 - seed) > 0));
+  return {
+    share: failed.flat().length / seeds.length / simulation.nodes.length,
+    examples: failed.flatMap((some, at) =>
+      some.slice(0, Math.min(3, some.length >> 1)).map((seed): [Scenario, Order] => [losses[at], -2 - seed]),
+    ),
+  };
+}
+
+/** The cluster before the plan. */
+export function startOf(problem: ReservedProblem): Simulation {
+  return memoOf(problem).start;
 }
 
 export interface Failure {
@@ -56,10 +85,8 @@ export interface Failure {
 export function failureOf(simulation: Simulation, scenario: Scenario): Failure | undefined {
   const orders = requiredOrders(simulation.problem, scenario);
   if (orders.length === 0 && successfulRun(simulation, scenario)) return undefined;
-  for (const order of orders.length > 0 ? orders : (['tight'] as const)) {
-    const { pending } = simulation.run(scenario, order);
-    if (pending.length > 0) return { order, pending };
-  }
+  for (const order of orders.length > 0 ? orders : (['tight'] as const))
+    if (simulation.pendingSize(scenario, order) > 0) return { order, pending: simulation.pending };
   return undefined;
 }
 

@@ -95,12 +95,15 @@ export function podsOf(problem: ReservedProblem): Pods {
     }),
     rollouts: Array.from(
       Map.groupBy(
-        bySize(reserve.rollouts.map((w) => templates[w])).reverse(),
+        reserve.rollouts
+          .map((w) => templates[w])
+          .sort(bySize)
+          .reverse(),
         (pod) => pod.workload,
       ).values(),
       (surge) => ({ lost: -1, pods: surge }),
     ),
-    growth: { lost: -1, pods: bySize(reserve.growth.map((w) => templates[w])) },
+    growth: { lost: -1, pods: reserve.growth.map((w) => templates[w]).sort(bySize) },
     talliesOf,
     zonings,
     weight,
@@ -123,7 +126,7 @@ export function residentsAfter(problem: ReservedProblem, rows: readonly Schedule
   }
   for (const [group, count] of left.entries())
     for (let i = 0; i < count; i++) residents[problem.groupNode[group]].push(ofGroup[group]);
-  return residents.map(bySize);
+  return residents.map((pods) => pods.sort(bySize));
 }
 
 export function lossOf({ rescheduled, exempt }: Reserve, lost: number, residents: readonly Pod[]): Scenario {
@@ -131,10 +134,15 @@ export function lossOf({ rescheduled, exempt }: Reserve, lost: number, residents
   return { lost, pods: residents.filter(({ workload }) => rescheduled[workload] && !skipped?.has(workload)) };
 }
 
-/** Tells the pods that have fewer nodes to choose from than others of the scenario. */
-export function restrictedIn({ pods }: Scenario): (pod: Pod) => boolean {
-  const widest = pods.reduce((most, { reach }) => Math.max(most, reach), 0);
-  return ({ isConfined, reach }) => isConfined || reach < widest;
+export function widestReach(pods: readonly Pod[]): number {
+  let widest = 0;
+  for (const { reach } of pods) if (reach > widest) widest = reach;
+  return widest;
+}
+
+/** Whether a pod has fewer nodes to choose from than others of its scenario. */
+export function isRestricted({ isConfined, reach }: Pod, widest: number): boolean {
+  return isConfined || reach < widest;
 }
 
 /** The most that one of these rollouts requests of a resource. @param rollouts the workload of each surge pod */
@@ -145,6 +153,6 @@ export function largestSurge({ demand, resources }: Problem, rollouts: readonly 
   );
 }
 
-function bySize(pods: Pod[]): Pod[] {
-  return pods.sort((a, b) => a.size - b.size || a.workload - b.workload);
+export function bySize(a: Pod, b: Pod): number {
+  return a.size - b.size || a.workload - b.workload;
 }

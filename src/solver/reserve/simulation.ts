@@ -1,16 +1,19 @@
-import type { PodFilter } from '../../model/problem/reserve-form.ts';
+import { released } from '../../model/problem.ts';
 import { applyRows, initialProgress } from '../progress.ts';
 import { Rng } from '../rng.ts';
 import type { ScheduleRow } from '../schedule.ts';
+import { FilterCounts } from './filter-counts.ts';
 import {
+  bySize,
+  isRestricted,
   lossOf,
   MOST_ZONES,
   type Pod,
   podsOf,
   type ReservedProblem,
   residentsAfter,
-  restrictedIn,
   type Scenario,
+  widestReach,
 } from './scenarios.ts';
 
 /**
@@ -20,6 +23,7 @@ import {
  * - `crowding`: restricted pods late. The others prefer a zone with few replicas of their workload, as they do under the
  *   default topology spread. That is usually the lost node's zone, whose room the restricted pods need.
  * - A number: the same choice of nodes, in a random order with this seed in which restricted pods tend to be late.
+ *   With a negative seed, every order is equally likely.
  *
  * The other two take the largest pods first.
  */
@@ -45,10 +49,15 @@ const MOST_EXHAUSTIVE = 200_000;
 /** Evaluations of a node or pod per work unit. */
 const EVALUATIONS_PER_UNIT = 50;
 
-/** Schedules the pods of the reserve's scenarios into a final placement. */
+/** Up to this length, an insertion sort is faster than the built-in one. */
+const FEW_TO_SORT = 128;
+/** More pods than any scenario has. A pod's rank and position share one sort key. */
+const POSITIONS = 2 ** 20;
+
+/** Schedules the pods of the reserve's scenarios into a final placement, which a search may change between runs. */
 export class Simulation {
   readonly problem: ReservedProblem;
-  readonly residents: readonly (readonly Pod[])[];
+  readonly residents: readonly Pod[][];
   /** Between runs, [node * resources + resource]. */
   readonly free: Float64Array;
   /** The requests of the pods placed in the current run, [node * resources + resource]. */
@@ -59,10 +68,15 @@ export class Simulation {
   readonly #emptiness: Float64Array;
   #spare: readonly number[] = [];
   #evaluations: number;
-  /** Pods per domain, without zeros, [tally]. */
-  readonly #counts: Map<number, number>[];
-  readonly #domains = new Map<Int32Array, number>();
-  readonly #talliesOf: readonly (readonly number[])[];
+  readonly #use: Float64Array;
+  readonly #counts: FilterCounts;
+  /** The pods that the last run bound and their nodes, and those that it left Pending. Only the first so many count. */
+  readonly #boundPods: Pod[] = [];
+  readonly #boundNodes: number[] = [];
+  #bound = 0;
+  readonly #queue: Pod[] = [];
+  #waiting = 0;
+  #keys = new Int32Array(0);
   readonly #weight: Float64Array;
   /** The locations, if they are few enough to be zones, and their replicas, [workload * zones + location]. */
   readonly #zones: number;
@@ -80,8 +94,9 @@ export class Simulation {
     this.taken = new Float64Array(this.free.length);
     this.#emptiness = new Float64Array(problem.nodes);
     this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n]);
-    ({ talliesOf: this.#talliesOf, weight: this.#weight, ranking: this.#ranking } = podsOf(problem));
-    this.#counts = reserve.tallies.map(() => new Map());
+    ({ weight: this.#weight, ranking: this.#ranking } = podsOf(problem));
+    this.#use = end.use;
+    this.#counts = new FilterCounts(problem, this.nodes);
     this.#zones = problem.locations <= MOST_ZONES ? problem.locations : 0;
     this.#inZone = new Int32Array(problem.workloads * this.#zones);
     this.#evaluations = 20 * problem.groups + 10 * problem.nodes;
@@ -101,8 +116,39 @@ export class Simulation {
       nodes.splice(at < 0 ? nodes.length : at, 0, node);
     }
     this.#spare = spare;
-    this.#domains.clear();
+    this.#counts.forgetDomains();
     this.#evaluations += 20 * spare.length;
+  }
+
+  /** Replaces all nodes that exist. Call `sortNodes` before the next run. */
+  setNodes(nodes: Iterable<number>): void {
+    this.setSpare([]);
+    this.nodes.splice(0, this.nodes.length, ...nodes);
+  }
+
+  /** Ends a replica of the group on another node. Call `sortNodes` before the next run. */
+  move(group: number, source: number, target: number): void {
+    const pod = podsOf(this.problem).ofGroup[group];
+    const [left, joined] = [this.residents[source], this.residents[target]];
+    for (let at = left.indexOf(pod) + 1; at < left.length; at++) left[at - 1] = left[at];
+    left.pop();
+    let at = joined.length;
+    for (; at > 0 && bySize(joined[at - 1], pod) > 0; at--) joined[at] = joined[at - 1];
+    joined[at] = pod;
+    this.#host(group, pod, source, -1);
+    this.#host(group, pod, target, 1);
+    this.#evaluations += 20;
+  }
+
+  #host(group: number, pod: Pod, node: number, count: 1 | -1): void {
+    const { problem } = this;
+    const { resources, demand, reserve, groupNode } = problem;
+    for (let k = 0, at = node * resources; k < resources; k++, at++) {
+      const isHome = node === groupNode[group];
+      this.#use[at] += count * (isHome ? released(problem, group, k) : demand[pod.workload * resources + k]);
+      this.free[at] = Math.max(0, reserve.capacity[at] - this.#use[at]);
+    }
+    this.#count(pod, node, count);
   }
 
   /** Every scenario that the reserve demands: node losses, the fullest node first, then the scale-up and rollouts. */
@@ -119,10 +165,19 @@ export class Simulation {
 
   /** Call after changing `free`. */
   sortNodes(): void {
+    const { nodes } = this;
     const emptiness = this.#emptiness;
-    for (const node of this.nodes) emptiness[node] = this.replicasFitting(node);
-    this.nodes.sort((a, b) => emptiness[b] - emptiness[a] || a - b);
-    this.#evaluations += 10 * this.nodes.length;
+    for (const node of nodes) emptiness[node] = this.replicasFitting(node);
+    if (nodes.length > FEW_TO_SORT) nodes.sort((a, b) => emptiness[b] - emptiness[a] || a - b);
+    else
+      for (let i = 1; i < nodes.length; i++) {
+        const node = nodes[i];
+        let at = i;
+        for (; at > 0 && (emptiness[nodes[at - 1]] - emptiness[node] || node - nodes[at - 1]) < 0; at--)
+          nodes[at] = nodes[at - 1];
+        nodes[at] = node;
+      }
+    this.#evaluations += (nodes.length > FEW_TO_SORT ? 10 : 3) * nodes.length;
   }
 
   /** Mean replicas that fit on the node, counting the resources that it has. */
@@ -136,28 +191,47 @@ export class Simulation {
   }
 
   run(scenario: Scenario, order: Order, makeRoom?: MakeRoom): Run {
+    this.pendingSize(scenario, order, makeRoom);
+    const bound = this.#boundPods.slice(0, this.#bound).map((pod, i) => [pod, this.#boundNodes[i]] as const);
+    return { bound, pending: this.pending };
+  }
+
+  /** The pods that the last run left Pending. */
+  get pending(): Pod[] {
+    return this.#queue.slice(0, this.#waiting);
+  }
+
+  /** Runs a scenario without allocating. @returns a measure of the pods left Pending, which is 0 only if there is none */
+  pendingSize(scenario: Scenario, order: Order, makeRoom?: MakeRoom): number {
     const { lost } = scenario;
-    const bound: [Pod, number][] = [];
-    const tryAll = (waiting: readonly Pod[], last?: MakeRoom): Pod[] =>
-      waiting.filter((pod) => {
-        const allows = this.#filterOf(pod, lost);
-        let node = this.#choose(pod, allows, order);
-        if (node < 0 && last) node = last(pod, allows);
-        if (node < 0) return true;
-        this.#take(pod, node, 1);
-        bound.push([pod, node]);
-        return false;
-      });
-    for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, -1);
-    let pending = this.#queue(scenario, order);
+    const queue = this.#queue;
+    this.#enqueue(scenario, order);
+    this.#countResidents(lost, -1);
+    let bound = 0;
+    let waiting = scenario.pods.length;
     // A pod that was bound may satisfy the affinity or spread constraint of one before it.
-    for (let before = Number.POSITIVE_INFINITY; pending.length > 0 && pending.length < before; ) {
-      before = pending.length;
-      pending = tryAll(pending, makeRoom);
+    for (let before = waiting + 1; waiting > 0 && waiting < before; ) {
+      before = waiting;
+      waiting = 0;
+      for (let at = 0; at < before; at++) {
+        const pod = queue[at];
+        let node = this.#choose(pod, lost, order);
+        if (node < 0 && makeRoom) node = makeRoom(pod, this.#filterOf(pod, lost));
+        if (node < 0) queue[waiting++] = pod;
+        else {
+          this.#take(pod, node, 1);
+          this.#boundPods[bound] = pod;
+          this.#boundNodes[bound++] = node;
+        }
+      }
     }
-    for (const [pod, node] of bound) this.#take(pod, node, -1);
-    for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, 1);
-    return { bound, pending };
+    for (let at = 0; at < bound; at++) this.#take(this.#boundPods[at], this.#boundNodes[at], -1);
+    this.#countResidents(lost, 1);
+    this.#bound = bound;
+    this.#waiting = waiting;
+    let size = 0;
+    for (let at = 0; at < waiting; at++) size += 0.5 + queue[at].size / 3;
+    return size;
   }
 
   /** False only if no order and no choice of nodes binds all pods. A search that takes too long says yes. */
@@ -185,9 +259,9 @@ export class Simulation {
             return isBound;
           });
       });
-    for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, -1);
+    this.#countResidents(lost, -1);
     const isPossible = bind(pods);
-    for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, 1);
+    this.#countResidents(lost, 1);
     return isPossible;
   }
 
@@ -198,42 +272,46 @@ export class Simulation {
     return work;
   }
 
-  #queue(scenario: Scenario, order: Order): readonly Pod[] {
-    const { pods } = scenario;
-    if (!followsScheduler(order)) return order === 'cautious' ? pods : pods.toReversed();
-    const isRestricted = restrictedIn(scenario);
-    if (typeof order === 'number') {
-      const random = new Rng(Math.imul(order + 1, 0x9e3779b1));
-      const ranked = pods.map((pod) => ({ pod, rank: random.below(1000) + (isRestricted(pod) ? 500 : 0) }));
-      return ranked.sort((a, b) => a.rank - b.rank).map(({ pod }) => pod);
+  #enqueue({ pods }: Scenario, order: Order): void {
+    const { length } = pods;
+    const queue = this.#queue;
+    if (!followsScheduler(order)) {
+      for (let i = 0; i < length; i++) queue[i] = pods[order === 'cautious' ? i : length - 1 - i];
+      return;
     }
-    const others = pods.filter((pod) => !isRestricted(pod)).reverse();
-    const isLate = (_: Pod, i: number): boolean => (i + 1) % LATE_EVERY === 0;
-    return [
-      ...others.filter((pod, i) => !isLate(pod, i)),
-      ...pods.filter(isRestricted),
-      ...others.filter(isLate),
-    ];
+    if (this.#keys.length < length) this.#keys = new Int32Array(2 * length);
+    const keys = this.#keys;
+    if (typeof order === 'number') shuffledKeys(pods, order, keys);
+    else crowdingKeys(pods, keys);
+    sortKeys(keys, length);
+    for (let i = 0; i < length; i++) {
+      const position = keys[i] & (POSITIONS - 1);
+      const isReversed = order === 'crowding' && keys[i] - position !== POSITIONS;
+      queue[i] = pods[isReversed ? length - 1 - position : position];
+    }
   }
 
-  #choose({ workload, leastShare }: Pod, allows: (node: number) => boolean, order: Order): number {
+  #choose(pod: Pod, lost: number, order: Order): number {
     const { nodes } = this;
+    const { workload, leastShare, allowed } = pod;
     const emptiness = this.#emptiness;
     const isScored = followsScheduler(order);
     const sign = order === 'tight' ? -1 : 1;
+    const isFiltered = this.problem.reserve.filters[workload].length > 0;
     let best = -1;
     let bestScore = Number.NEGATIVE_INFINITY;
     let i = 0;
     for (; i < nodes.length && (best < 0 || i < COMPARED || sign < 0); i++) {
       const node = nodes[i];
       if (emptiness[node] < leastShare || (!isScored && sign > 0 && emptiness[node] <= bestScore)) break;
+      if (node === lost || allowed[node] !== 1) continue;
       let score = this.#schedulerScore(workload, node);
       if (!isScored && score > Number.NEGATIVE_INFINITY) score = sign * this.replicasFitting(node);
-      if (score <= bestScore || !allows(node)) continue;
+      if (score <= bestScore || (isFiltered && !this.#counts.allows(workload, node))) continue;
       best = node;
       bestScore = score;
     }
-    this.#evaluations += 16 + i;
+    this.#evaluations += (isFiltered ? 36 : 16) + i;
     return best;
   }
 
@@ -252,43 +330,11 @@ export class Simulation {
   }
 
   #filterOf({ workload, allowed }: Pod, lost: number): (node: number) => boolean {
-    const filters = this.problem.reserve.filters[workload];
-    if (filters.length > 0) this.#evaluations += 20;
-    return (node) => {
-      if (node === lost || allowed[node] !== 1) return false;
-      for (const filter of filters) if (!this.#passes(filter, node)) return false;
-      return true;
-    };
+    return (node) => node !== lost && allowed[node] === 1 && this.#counts.allows(workload, node);
   }
 
-  #passes(filter: PodFilter, node: number): boolean {
-    const { tallies } = this.problem.reserve;
-    if (filter.kind === 'affinity') {
-      const isFirst = filter.self === 1 && filter.tallies.every((tally) => this.#counts[tally].size === 0);
-      return filter.tallies.every((tally) => {
-        const domain = tallies[tally].domainOf[node];
-        return domain >= 0 && (isFirst || this.#counts[tally].has(domain));
-      });
-    }
-    const { domainOf } = tallies[filter.tally];
-    const counts = this.#counts[filter.tally];
-    if (filter.kind === 'anti-affinity') return !counts.has(domainOf[node]);
-    // The pods that every domain must have, so that the skew allows one more here.
-    const needed = (counts.get(domainOf[node]) ?? 0) + filter.self - filter.maxSkew;
-    if (domainOf[node] < 0 || needed <= 0) return domainOf[node] >= 0;
-    const domains = this.#domainsIn(domainOf);
-    if (counts.size < domains || domains < filter.minDomains) return false;
-    for (const count of counts.values()) if (count < needed) return false;
-    return true;
-  }
-
-  /** A lost node keeps its domain. */
-  #domainsIn(domainOf: Int32Array): number {
-    const domains =
-      this.#domains.get(domainOf) ?? new Set(this.nodes.map((n) => domainOf[n]).filter((d) => d >= 0)).size;
-    if (!this.#domains.has(domainOf)) this.#evaluations += 2 * this.nodes.length;
-    this.#domains.set(domainOf, domains);
-    return domains;
+  #countResidents(node: number, count: 1 | -1): void {
+    if (node >= 0) for (const pod of this.residents[node]) this.#count(pod, node, count);
   }
 
   #take(pod: Pod, node: number, count: 1 | -1): void {
@@ -300,14 +346,36 @@ export class Simulation {
 
   #count({ workload }: Pod, node: number, count: 1 | -1): void {
     if (this.#zones > 0) this.#inZone[workload * this.#zones + this.problem.location[node]] += count;
-    for (const tally of this.#talliesOf[workload]) {
-      const domain = this.problem.reserve.tallies[tally].domainOf[node];
-      const sum = (this.#counts[tally].get(domain) ?? 0) + count;
-      if (sum > 0 && domain >= 0) this.#counts[tally].set(domain, sum);
-      else this.#counts[tally].delete(domain);
-      this.#evaluations += 3;
-    }
+    this.#evaluations += 3 * this.#counts.add(workload, node, count);
   }
+}
+
+function shuffledKeys(pods: readonly Pod[], seed: number, keys: Int32Array): void {
+  const random = new Rng(Math.imul(seed + 1, 0x9e3779b1));
+  const widest = widestReach(pods);
+  for (let i = 0; i < pods.length; i++) {
+    const delay = seed >= 0 && isRestricted(pods[i], widest) ? 500 : 0;
+    keys[i] = (random.below(1000) + delay) * POSITIONS + i;
+  }
+}
+
+/** Restricted pods have the rank 1. The positions of the others count from the end, so that the largest go first. */
+function crowdingKeys(pods: readonly Pod[], keys: Int32Array): void {
+  const widest = widestReach(pods);
+  for (let i = pods.length - 1, others = 0; i >= 0; i--)
+    if (isRestricted(pods[i], widest)) keys[i] = POSITIONS + i;
+    else keys[i] = (++others % LATE_EVERY === 0 ? 2 * POSITIONS : 0) + pods.length - 1 - i;
+}
+
+function sortKeys(keys: Int32Array, length: number): void {
+  if (length > FEW_TO_SORT) keys.subarray(0, length).sort();
+  else
+    for (let i = 1; i < length; i++) {
+      const key = keys[i];
+      let at = i;
+      for (; at > 0 && keys[at - 1] > key; at--) keys[at] = keys[at - 1];
+      keys[at] = key;
+    }
 }
 
 function followsScheduler(order: Order): boolean {

@@ -26,6 +26,8 @@ export interface SelectionModel {
   readonly fixedCuts: readonly Inequality[];
   /** Those of them that hold without the final rules. */
   readonly ordinaryCuts: readonly Inequality[];
+  /** Rows that hold without any one node. They are not linear, so the master has only cuts that follow from them. */
+  readonly afterLoss: readonly Inequality[];
   readonly lossCases: readonly LossCase[];
   /** Whether Benders cuts on the room of the fleet survive the loss of a node. */
   readonly cutsSurviveLoss: boolean;
@@ -45,11 +47,13 @@ export function selectionModel(problem: Problem, isCoarse = hasFinalRules(proble
     fleet: one,
     classes: nodeClassesOf(one, isCoarse),
   }));
+  const { cuts, afterLoss } = reserveCuts(fleet);
   return {
     fleet,
     subproblems,
     pools,
-    fixedCuts: [...ordinaryCuts, ...reserveCuts(fleet).filter(({ least }) => least > 0)],
+    fixedCuts: [...ordinaryCuts, ...cuts],
+    afterLoss,
     ordinaryCuts,
     lossCases: lossCases(fleet),
     cutsSurviveLoss,
@@ -71,6 +75,8 @@ export interface Goal {
   readonly pool?: Pool | undefined;
   /** Limits the program to the plans of one case. */
   readonly loss?: LossCase | undefined;
+  /** Whether to choose only among the nodes that exist. */
+  readonly opensNone?: boolean;
   readonly restrictions?: {
     /** Nodes of each column that must stay. */
     readonly least: readonly number[];
@@ -80,8 +86,6 @@ export interface Goal {
     readonly cuts: readonly Inequality[];
     /** Whether to look for further Benders cuts, which takes most of the time. Default: yes. */
     readonly learnsCuts?: boolean;
-    /** Whether to choose only among the nodes that are in use. */
-    readonly opensNone?: boolean;
     /** How many of the largest nodes the others must be able to replace. Default: 1. */
     readonly losses?: number;
   };
@@ -131,8 +135,9 @@ export class Master {
     const prices = columns.map(({ nodes }) => problem.price[nodes[0]]);
     this.scale = sum(prices) / prices.length || 1;
     const most = columns.map((column) => (restrictions ? column.listed : column.most));
-    for (const [c, { residents }] of restrictions?.opensNone ? columns.entries() : [])
-      if (residents.length === 0) most[c] = restrictions?.least[c] ?? 0;
+    for (const [c, column] of goal.opensNone ? columns.entries() : [])
+      if (column.nodes.every((node) => problem.isNew?.[node]))
+        most[c] = restrictions?.least[c] ?? column.least;
     for (const c of loss?.unused ?? []) most[c] = restrictions?.least[c] ?? 0;
     this.#bill = new BillColumns(pool ? pricedOnly(model.fleet, pool) : model.fleet, this.scale);
     const inPool = new Set(pool?.columns ?? columns.keys());

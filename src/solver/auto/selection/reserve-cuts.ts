@@ -3,7 +3,7 @@ import { hasReserve, largestSurge, type ReservedProblem } from '../../reserve/sc
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 import { sum } from './node-classes.ts';
-import { scopeCuts } from './reserve-scopes.ts';
+import { type ScopeRows, scopeRows } from './reserve-scopes.ts';
 
 /**
  * One case of node loss in the choice of nodes. After the loss of any node, the others hold all replicas. So a cut on
@@ -26,9 +26,9 @@ const SIMILAR_SIZE = 1.25;
 const MOST_IMBALANCE = 1.5;
 
 /** Pooled room as kube-scheduler sees it, for all replicas alone and with the pods of a rollout or scale-up. */
-export function reserveCuts(fleet: Fleet): Inequality[] {
+export function reserveCuts(fleet: Fleet): ScopeRows {
   const { problem, columns, columnOf } = fleet;
-  if (!hasReserve(problem)) return [];
+  if (!hasReserve(problem)) return { cuts: [], afterLoss: [] };
   const { resources, reserve, demand } = problem;
   const available = schedulerCapacity(problem);
   const pooled = problem.resourceNames.slice(0, problem.requested).flatMap((_, k): Inequality[] => {
@@ -52,7 +52,8 @@ export function reserveCuts(fleet: Fleet): Inequality[] {
       { ...cut, least: least + extra },
     ];
   });
-  return [...pooled, ...scopeCuts(fleet, problem, available)];
+  const { cuts, afterLoss } = scopeRows(fleet, problem, available);
+  return { cuts: [...pooled.filter(({ least }) => least > 0), ...cuts], afterLoss };
 }
 
 /** Like `Fleet.available`, without the limits of the plan's options. */

@@ -1,0 +1,91 @@
+import { z } from 'zod';
+import { LIMITS } from '../limits.ts';
+import { byName } from '../replicas/placement.ts';
+import { refKey } from '../snapshot.ts';
+import { NodeName } from '../values/names.ts';
+
+const EarlierMove = z
+  .strictObject({
+    workload: z.string().max(600).describe('namespace/name'),
+    from: NodeName,
+    to: NodeName,
+    slot: z.int().min(1).max(1_000_000),
+  })
+  .meta({ id: 'EarlierMove' });
+
+const nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes }).optional();
+
+/** What a search needs of an earlier plan. Its names need not exist any more. */
+export const From = z
+  .strictObject({
+    moves: z.array(EarlierMove).meta({ maxItems: LIMITS.moves }),
+    emptied: nodes.describe('The nodes that it empties.'),
+    spare: nodes.describe('The empty nodes that it keeps for the reserve.'),
+    gapPpm: z
+      .int()
+      .min(0)
+      .max(1_000_000)
+      .optional()
+      .describe('The gap that the last full search reached, in millionths. Default 0.'),
+    age: z.int().min(0).max(1_000_000).optional().describe('Plans since the last full search. Default 0.'),
+  })
+  .meta({
+    id: 'EarlierPlan',
+    description:
+      'An earlier plan, whose moves `auto` keeps unless it finds a clearly better plan. A whole `Plan` is accepted too, and is echoed in this form.',
+  });
+export type From = z.infer<typeof From>;
+
+/** A plan is clearly better if its objective is lower by this many millionths. */
+export const CLEAR_GAIN_PPM = 7500;
+/** Every plan of this age gets a full search. */
+const MOST_AGE = 20;
+
+/** Whether a repaired plan with this gap is to be compared with the result of a full search. */
+export function needsFullSearch({ gapPpm = 0, age = 0 }: Pick<From, 'gapPpm' | 'age'>, gap: number): boolean {
+  return age >= MOST_AGE || gap * 1e6 > gapPpm + CLEAR_GAIN_PPM;
+}
+
+/** The parts of a plan that `startFrom` reads. */
+interface Earlier {
+  readonly slots: readonly {
+    readonly moves: readonly Omit<From['moves'][number], 'slot'>[];
+    readonly emptied?: readonly string[] | undefined;
+  }[];
+  readonly reserve?: { readonly nodes: readonly { readonly node: string }[] } | undefined;
+  readonly objective?: { readonly levels: readonly { readonly gap: string }[] } | undefined;
+  readonly options?: { readonly from?: From | undefined } | undefined;
+}
+
+/** The option `from` for the plan that follows this one. */
+export function startFrom({ slots, reserve, objective, options }: Earlier): From {
+  const gap = Math.min(1, Math.max(0, Number(objective?.levels[0]?.gap) || 0));
+  const last = options?.from && !needsFullSearch(options.from, gap) ? options.from : undefined;
+  return {
+    moves: slots.flatMap(({ moves }, i) =>
+      moves.map(({ workload, from, to }) => ({ workload, from, to, slot: i + 1 })),
+    ),
+    emptied: slots.flatMap(({ emptied = [] }) => emptied),
+    spare: reserve?.nodes.map(({ node }) => node) ?? [],
+    gapPpm: Math.min(Math.round(gap * 1e6), last?.gapPpm ?? Infinity),
+    age: (last?.age ?? 0) + 1,
+  };
+}
+
+/** Sorted, with defaults. Undefined for a plan without moves, which leaves nothing to keep. */
+export function resolveFrom(given: From | undefined): From | undefined {
+  if (!given?.moves.length) return undefined;
+  const { moves, emptied = [], spare = [], gapPpm = 0, age = 0 } = given;
+  return {
+    moves: moves
+      .map(({ workload, from, to, slot }) => ({ workload: refKey(workload), from, to, slot }))
+      .sort(
+        (a, b) =>
+          a.slot - b.slot || byName(a.workload, b.workload) || byName(a.from, b.from) || byName(a.to, b.to),
+      ),
+    emptied: [...new Set(emptied)].sort(byName),
+    spare: [...new Set(spare)].sort(byName),
+    gapPpm,
+    age,
+  };
+}

@@ -1,0 +1,16 @@
+import { z } from 'zod';
+
+export const FURTHER_STEP_IDS = [
+  'instance-types',
+  'replicated-restarts',
+  'restarts',
+  'right-size',
+  'spot',
+  'arm',
+] as const;
+
+export const Steps = z.array(z.enum([...FURTHER_STEP_IDS, 'none'])).meta({
+  maxItems: FURTHER_STEP_IDS.length + 1,
+  description:
+    'For a report: solve only these further steps, or `none`, and price neither the reserve nor the moves. It does not affect the plan. Default: all.',
+});

@@ -1,0 +1,159 @@
+/** The option `from`: keeps the moves of an earlier plan that still hold, and repairs the rest. */
+import { LIMITS } from '../../model/limits.ts';
+import { CLEAR_GAIN_PPM } from '../../model/options/from.ts';
+import type { Problem, Schedule } from '../../model/problem.ts';
+import { endStateOf } from '../end-state.ts';
+import { type GroupMove, groupFinder } from '../group-finder.ts';
+import { levelsOf, pinnedNodes } from '../levels.ts';
+import { rankOf } from '../objective.ts';
+import { hasReserve } from '../reserve/scenarios.ts';
+import { Rng } from '../rng.ts';
+import { rowsOf } from '../schedule.ts';
+import { ScheduleState } from '../state/schedule-state.ts';
+import type { Task } from '../task.ts';
+import { schedule } from './pack.ts';
+import { Annealing } from './packing/anneal.ts';
+import { removeOverload } from './packing/node-search.ts';
+import { changeNodes } from './packing/open-close.ts';
+import { Packing } from './packing/packing.ts';
+import { replicasOf } from './packing/replicas.ts';
+import { guidingAlpha, offer, type State } from './state.ts';
+import { Mending } from './swaps/mending.ts';
+import { Swaps } from './swaps/swaps.ts';
+
+/** An earlier plan no longer fits if a smaller share of its moves holds. */
+const LEAST_HOLDING = 0.5;
+/** Of each level of the annealing. */
+const STEPS_PER_OVERLOAD = 100;
+/** In mean replicas. More of one resource does not make a node a worse fit. */
+const MUCH_ROOM = 10;
+/** Fewer moves alone are a poor reason to have another plan approved, so they count with this share of their price. */
+const SAVED_MOVE_SHARE = 0.25;
+/** Swaps that may mend the reserve before it gets more room. */
+const PATIENCE = 3000;
+
+/** Offers the repaired plan, if the earlier one still fits. */
+export function* resume(problem: Problem, state: State): Task<void> {
+  const { from, nodeNames } = problem;
+  if (!from) return;
+  const draft = replay(problem);
+  yield 200 + problem.groups + problem.nodes + draft.asked + draft.changes;
+  if (draft.moves < LEAST_HOLDING * from.moves.length) return;
+  const replayed = draft.schedule();
+  const slots = Math.min(problem.maxSlots, draft.last + 1);
+  const options = { alpha: guidingAlpha(problem), evictions: 'chained', slots, heat: 1 } as const;
+  const packing = new Packing(problem, replicasOf(problem), new Rng(state.random), options, replayed);
+  const earlier = packing.node.slice();
+  const [emptied, spare, pinned] = [new Set(from.emptied), new Set(from.spare), pinnedNodes(problem)];
+  for (const [node, name] of nodeNames.entries())
+    if (
+      (spare.has(name) && problem.reserve?.spareable[node]) ||
+      (problem.kept[node] && !problem.closed[node])
+    )
+      packing.setOpen(node, true);
+  const refilled = packing.open.members.filter((node) => emptied.has(nodeNames[node]));
+  const stays = (node: number): boolean => pinned[node] === 1 || problem.kept[node] === 1;
+  const closed = refilled.filter((node) => !stays(node));
+  yield* changeNodes(packing, refilled.filter(stays), []);
+  for (const node of closed) packing.setOpen(node, false);
+  yield* fillGaps(
+    packing,
+    closed.flatMap((node) => packing.stayers[node]),
+  );
+  yield* changeNodes(packing, [], closed);
+  const [swaps, annealing] = [new Swaps(packing, earlier), new Annealing(packing, true)];
+  const overloaded = packing.overloaded.members.length;
+  yield* swaps.pack(STEPS_PER_OVERLOAD * overloaded, new Float64Array(problem.nodes), 0);
+  if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY))) return;
+  const mending = hasReserve(problem) && new Mending(problem, packing, swaps);
+  // Where swaps do not suffice, the end state adds spare nodes.
+  function* secure(): Task<boolean> {
+    if (!mending) return true;
+    packing.commit();
+    mending.reset();
+    if (yield* mending.mend(PATIENCE)) yield* mending.restore(earlier);
+    else packing.rollBack(0);
+    yield mending.takeWork();
+    return true;
+  }
+  yield* secure();
+  if (packing.node.every((node, replica) => node === earlier[replica]))
+    yield* offer(problem, state, replayed);
+  else yield* schedule(state, packing, annealing, secure);
+}
+
+/** Moves each replica to the node that it fills best, which leaves the reserve's room alone. */
+function* fillGaps(packing: Packing, displaced: number[]): Task<void> {
+  const { replicas, free, problem } = packing;
+  const { weight, amounts, moved, size } = replicas;
+  for (const replica of displaced.sort((a, b) => size[b] - size[a])) {
+    const roomLeft = (node: number): number => {
+      let room = 0;
+      for (let k = 0; k < weight.length; k++) {
+        const left = free[node * weight.length + k] - amounts[moved[replica] + k];
+        if (left < 0) return -1;
+        if (k < problem.requested && amounts[moved[replica] + k] > 0)
+          room += Math.min(MUCH_ROOM, left * weight[k]);
+      }
+      return room;
+    };
+    const fitting = packing.targets
+      .of(replicas.group[replica])
+      .map((node) => ({ node, room: roomLeft(node) }));
+    fitting
+      .filter(({ room }) => room >= 0)
+      .sort((a, b) => a.room - b.room)
+      .some(({ node }) => packing.tryMove(replica, node));
+    yield fitting.length / 10 + packing.takeWork();
+  }
+}
+
+/** The earlier moves that every rule allows, each in its own slot. */
+function replay(problem: Problem): ScheduleState {
+  const draft = new ScheduleState(problem, Math.min(problem.maxSlots, LIMITS.slots));
+  for (const moves of earlierSlots(problem)) {
+    const slot = draft.last + 1;
+    let waiting = slot <= draft.slots ? moves : [];
+    // A move may let an earlier one in, and latency limits allow some only together.
+    for (let before = Number.POSITIVE_INFINITY; waiting.length > 0 && waiting.length < before; ) {
+      before = waiting.length;
+      waiting = waiting.filter(([group, target]) => {
+        if (!draft.may(group, target, slot)) return true;
+        draft.move(group, target, slot, 1);
+        return false;
+      });
+    }
+    const tied = waiting.filter(([group]) => draft.latency.isTied(problem.groupWorkload[group]));
+    const { ties } = replicasOf(problem);
+    const components = Map.groupBy(tied, ([group]) =>
+      Math.min(...ties.componentOf(problem.groupWorkload[group])),
+    );
+    for (const together of components.values()) draft.moveTogether(together, slot);
+    draft.settle();
+  }
+  return draft;
+}
+
+/** The earlier moves whose replica and target still exist, by slot. */
+function earlierSlots(problem: Problem): GroupMove[][] {
+  const find = groupFinder(problem);
+  const slots = Map.groupBy(problem.from?.moves ?? [], ({ slot }) => slot).values();
+  return Array.from(slots, (moves) => moves.map(find).filter((move) => move !== undefined));
+}
+
+/** The plan to return: the repaired earlier one, unless the best is clearly better. */
+export function chosenPlan(problem: Problem, { best, kept }: State): Schedule {
+  if (!kept) return best;
+  const [found, repaired] = [best, kept].map((one) => rankOf(problem, endStateOf(problem, one)));
+  const [value, before] = [found, repaired].map((score) => levelsOf(problem, score)[0]);
+  const saved = problem.alpha * (repaired.moves + repaired.slots - found.moves - found.slots);
+  const gain = before - value - (1 - SAVED_MOVE_SHARE) * Math.max(0, saved);
+  return gain * 1e6 > before * CLEAR_GAIN_PPM ? best : kept;
+}
+
+/** Whether most moves of a schedule are those of the earlier plan. */
+export function followsEarlier(problem: Problem, found: Schedule): boolean {
+  const earlier = new Set(earlierSlots(problem).flat().map(String));
+  const rows = [...rowsOf(found)];
+  return 2 * rows.filter(([group, target]) => earlier.has(`${group},${target}`)).length > rows.length;
+}

@@ -1,0 +1,122 @@
+/** When each phase of `phases.ts` runs, and the share of the budget that it may use (`effort.ts`). */
+import { hasSideRules } from '../../model/problem/side-rules.ts';
+import type { Problem } from '../../model/problem.ts';
+import { exact } from '../exact/exact.ts';
+import { hasPlacementCosts } from '../levels.ts';
+import { hasFinalRules, hasFixedFleet } from '../objective.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import type { PipelinePhase } from './context.ts';
+import { budgetFor } from './effort.ts';
+import { proverFor } from './prover.ts';
+import { hasLocations } from './selection/fleet.ts';
+import { gapOf, isRefining, type State } from './state.ts';
+import { swapWork } from './swaps/swap-stage.ts';
+import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, SMALL, SWAPS } from './tuning.ts';
+
+/** The share of a phase that is not subject to `effort.ts`. */
+const ALWAYS = Number.POSITIVE_INFINITY;
+/** The search is a fallback, for tiny problems and for a gap that packing has left this large. */
+const VERY_FEW_GROUPS = 150;
+const LARGE_GAP = 0.05;
+/** Below this gap, the bound by regions is not worth loading HiGHS. */
+const REGIONS_GAP = 0.015;
+/** The longest step that cannot pause. */
+const LONGEST_SLOT = 2_000_000;
+
+export const SHARES = {
+  construct: ({ problem }) => (problem.groups <= budgetFor(problem).few.construct ? ALWAYS : 0),
+  /** A tiny problem is proved in less time than the other phases take to start. */
+  tinyProof: ({ problem }) => (problem.movableReplicas <= 12 ? 0.03 : 0),
+  firstBound: () => ALWAYS,
+  defragment: ({ problem }, state) => (isFragmented(problem, state) ? 0.5 : 0),
+  relax({ problem }, state) {
+    if (!hasFinalRules(problem) || (state.stages > 0 && isCloseEnough(problem, state))) return 0;
+    const isSmall = problem.groups <= budgetFor(problem).few.relax;
+    // A first choice of nodes can be far off, and the second attempt learns from it.
+    return state.stages < 2 ? ALWAYS : FINAL_RULES.relaxShare[isSmall ? 'small' : 'large'];
+  },
+  firstPack: ({ problem }, state) => (isCloseEnough(problem, state) ? 0 : isProvable(problem) ? 0.03 : 0.1),
+  pools: ({ problem, pools }) => (problem.surcharge === 0 && pools.length > 1 ? 0.4 : 0),
+  /** Only new cuts from the pools make a second bound worth its time under final rules. */
+  secondBound: ({ problem }, state) => (hasFinalRules(problem) && state.pools.length === 0 ? 0 : ALWAYS),
+  regions: ({ problem }, state) =>
+    problem.surcharge === 0 && hasLocations(problem) && gapOf(problem, state) > REGIONS_GAP ? 0.4 : 0,
+  pack({ problem }, state) {
+    if (isCloseEnough(problem, state)) return 0;
+    // Where swaps follow, they make better use of half the work.
+    if (!isProvable(problem) || isBeyondProvers(problem, state))
+      return 0.6 - (0.3 * swapWork(problem)) / SWAPS.most;
+    // A small proof finds the best plan sooner than more packing would.
+    return problem.movableReplicas <= 32 && proofShare(problem, state) === ALWAYS ? 0.02 : 0.25;
+  },
+  swap({ problem }, state) {
+    const worth = SWAPS.perGap * (gapOf(problem, state) - SWAPS.enoughGap);
+    return state.effort.spent < Math.min(worth, swapWork(problem)) ? ALWAYS : 0;
+  },
+  warmSearch({ problem }, state) {
+    if (problem.repair) return ALWAYS;
+    return hasPlacementCosts(problem) ? fallbackShare(problem, state) : 0;
+  },
+  coldSearch: ({ problem }, state) => fallbackShare(problem, state),
+  enumerate: ({ problem }) =>
+    hasFinalRules(problem) && problem.movableReplicas <= ENUMERATION.replicas && !problem.unlisted
+      ? ALWAYS
+      : 0,
+  proof: ({ problem }, state) => proofShare(problem, state),
+  lastPack: ({ problem }) => (hasFinalRules(problem) ? 0 : 0.5),
+  floor: ({ problem }, state) => (problem.withoutNewNodes && !state.kept ? ALWAYS : 0),
+  furtherSwaps: ({ problem, isExhaustive }, state) =>
+    isExhaustive && swapWork(problem) > 0 && state.effort.idle < SWAPS.patience ? ALWAYS : 0,
+  furtherProof: ({ isExhaustive }) => (isExhaustive ? ALWAYS : 0),
+  furtherPacking: ({ problem, isExhaustive }, state) =>
+    isExhaustive && state.attempts[0].idle < 100 && gapOf(problem, state) > 0 ? ALWAYS : 0,
+} satisfies Record<string, PipelinePhase['share']>;
+
+/** Proofs finish where nodes hold few replicas: with many, too many packings are about equally good. */
+function isProvable(problem: Problem): boolean {
+  const most = Math.max(32, hasFinalRules(problem) ? 0 : 4 * new Set(problem.groupNode).size);
+  return problem.movableReplicas <= most && !problem.unlisted && proverFor(problem) !== undefined;
+}
+
+/** The provers ignore the final rules, so they cannot close a gap that is probably the price of those. */
+function isBeyondProvers(problem: Problem, state: State): boolean {
+  return hasFinalRules(problem) && problem.movableReplicas > 12 && gapOf(problem, state) > LARGE_GAP;
+}
+
+/** Whether replicas are large beside their nodes, and the first plan has gained less than is still open. */
+function isFragmented(problem: Problem, state: State): boolean {
+  if (hasFinalRules(problem) && problem.groups <= SMALL) return false;
+  if (problem.movableReplicas > DEFRAGMENT.replicasPerNode * new Set(problem.groupNode).size) return false;
+  const [gap, atStart] = [state.best, EMPTY_SCHEDULE].map((best) => gapOf(problem, { ...state, best }));
+  return gap > DEFRAGMENT.gap && 2 * gap > atStart;
+}
+
+/** Work units of one slot of the heuristic, which offers every group to every node and cannot pause. */
+export function slotWork({ groups, groupNode }: Problem): number {
+  return Math.ceil(groups * (1 + new Set(groupNode).size / 60));
+}
+
+/** The share of a strategy that ignores the reserve, and takes long steps on large problems. */
+function fallbackShare(problem: Problem, state: State): number {
+  const hasFailed = state.best.length === 0;
+  if (slotWork(problem) >= LONGEST_SLOT || (hasFinalRules(problem) && !hasFailed)) return 0;
+  return problem.groups <= VERY_FEW_GROUPS || gapOf(problem, state) > LARGE_GAP ? 0.1 : 0;
+}
+
+/** Branch and price usually finishes where its patterns hold every rule, but it gains nothing until it does. */
+function proofShare(problem: Problem, state: State): number {
+  if (isBeyondProvers(problem, state)) return 0;
+  const isExact = (): boolean => proverFor(problem) === exact;
+  if (!isProvable(problem))
+    return !hasFinalRules(problem) && problem.movableReplicas <= 70 && isExact() ? 0.3 : 0;
+  return (isExact() && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.3;
+}
+
+function isCloseEnough(problem: Problem, state: State): boolean {
+  const { refining } = budgetFor(problem);
+  const { idle, idleWork } = state.attempts[0];
+  if (refining && isRefining(problem, state) && (idle >= refining.patience || idleWork > refining.idleWork))
+    return true;
+  if (!hasFinalRules(problem) || problem.groups <= SMALL) return false;
+  return gapOf(problem, state) < BUDGET[hasFixedFleet(problem) ? 'fixedFleet' : 'newNodes'].enoughGap;
+}

@@ -1,0 +1,83 @@
+/** Runs the phases of a context, one stage at a time. */
+import { needsFullSearch } from '../../model/options/from.ts';
+import type { Problem } from '../../model/problem.ts';
+import { isProved, levelsOf } from '../levels.ts';
+import { scoreOf } from '../objective.ts';
+import { complete, Meter } from '../task.ts';
+import type { Context, StageEnd } from './context.ts';
+import { afterStage, isWorthMore } from './effort.ts';
+import { greedyPlan } from './greedy.ts';
+import { resume } from './resume.ts';
+import { gapOf, initialState, type State } from './state.ts';
+
+/** The state with the repaired earlier plan, or else the greedy one. No work limit may stop before that plan, so its work is charged afterwards. */
+export function startState(problem: Problem): State {
+  const state = initialState(problem);
+  const meter = new Meter();
+  complete(meter.run(resume(problem, state)));
+  if (state.best.length > 0) state.kept = state.best;
+  else complete(meter.run(greedyPlan(problem, state)));
+  return { ...state, owed: Math.ceil(meter.spent) };
+}
+
+/** Runs the next stage on the state. Here `isLast` means that the whole pipeline is over. */
+export async function* nextStage(context: Context, state: State): AsyncGenerator<number, StageEnd, void> {
+  const { problem, phases } = context;
+  yield state.owed;
+  state.owed = 0;
+  if (!skipUnwanted(context, state)) return { isLast: true };
+  const before = gapOf(problem, state);
+  const stage = phases[state.phase].stage(context, state);
+  let spent = 0;
+  let next = await stage.next();
+  while (!next.done) {
+    spent += next.value;
+    yield next.value;
+    next = await stage.next();
+  }
+  const { isLast, work = 0 } = next.value;
+  state.stages += 1;
+  state.effort = afterStage(problem, state.effort, Math.ceil(spent) + work, before - gapOf(problem, state));
+  if (isLast) endPhase(state);
+  return { isLast: isSettled(problem, state) || !skipUnwanted(context, state), work };
+}
+
+/** Where moves weigh nothing, a proved price leaves the tie between plans to be broken. */
+function isSettled(problem: Problem, { best, bounds, isProverDone }: State): boolean {
+  const hasTies = problem.objective === 'weighted' && problem.alpha === 0 && best.length > 0;
+  return (isProverDone || !hasTies) && isProved(levelsOf(problem, scoreOf(problem, best)), bounds);
+}
+
+/** Whether the repaired earlier plan is about as close to its bound as the result of the last full search was. */
+function isKeptGoodEnough({ problem, phases, isExhaustive }: Context, state: State): boolean {
+  const hasBound = state.phase > phases.findIndex(({ name }) => name === 'bound');
+  if (!problem.from || !state.kept || !hasBound || isExhaustive) return false;
+  return !needsFullSearch(problem.from, gapOf(problem, { ...state, best: state.kept }));
+}
+
+/** @returns whether a phase is left */
+function skipUnwanted(context: Context, state: State): boolean {
+  const { problem, phases } = context;
+  const gap = gapOf(problem, state);
+  if (isKeptGoodEnough(context, state)) return false;
+  for (; state.phase < phases.length; endPhase(state)) {
+    const { share, leastGap = 0 } = phases[state.phase];
+    if (
+      isWorthMore(problem, state.effort, share(context, state), Math.max(gap, leastGap), state.pools.length)
+    )
+      return true;
+  }
+  return false;
+}
+
+function endPhase(state: State): void {
+  const effort = { ...state.effort, spent: 0, unpaid: 0, idle: 0 };
+  Object.assign(state, {
+    phase: state.phase + 1,
+    stages: 0,
+    effort,
+    delegate: undefined,
+    relaxed: undefined,
+    floor: undefined,
+  });
+}

@@ -1,0 +1,189 @@
+/**
+ * The phase `swap`: an iterated local search under the reserve. It changes the fleet, removes overload, and then mends
+ * the failing scenarios by swaps, where `pack` would answer them with more room.
+ */
+import { hasLatencyLimits, type Problem } from '../../../model/problem.ts';
+import { spareNodes } from '../../end-state.ts';
+import { evaluate } from '../../levels.ts';
+import { hasReserve, type ReservedProblem } from '../../reserve/scenarios.ts';
+import { Rng } from '../../rng.ts';
+import { Meter, type Task } from '../../task.ts';
+import type { Context, StageEnd } from '../context.ts';
+import { pick } from '../packing/index-set.ts';
+import { changeNodes } from '../packing/open-close.ts';
+import { orderMoves } from '../packing/order.ts';
+import { Packing } from '../packing/packing.ts';
+import { sum } from '../selection/node-classes.ts';
+import { guidingAlpha, offer, type State } from '../state.ts';
+import { SWAPS } from '../tuning.ts';
+import { Fleets, type NodeSet } from './fleets.ts';
+import { Mending } from './mending.ts';
+import { Swaps } from './swaps.ts';
+
+/** The margin of a fleet, in its largest nodes. */
+const LOSSES = { first: 2.5, most: 4, onSuccess: 0.04, onFailure: 0.06 };
+/** Temperatures, as shares of the mean price of a node. */
+const HEAT = { far: 0.01, near: 0.05, acceptance: 0.05 };
+/** Times that a plan which fails in fresh orders is mended further. */
+const MOST_RETESTS = 2;
+
+/** The most work units of the phase at the default limit. The swaps do not watch latency or traffic. */
+export function swapWork(problem: Problem): number {
+  if (!hasReserve(problem) || hasLatencyLimits(problem) || problem.communication) return 0;
+  const replicas = problem.movableReplicas;
+  const fading = Math.min(1, (SWAPS.fadesTo - replicas) / (SWAPS.fadesTo - SWAPS.fadesFrom));
+  return Math.max(0, fading) * Math.min(SWAPS.most, SWAPS.perSquare * replicas * replicas);
+}
+
+export function* swapStage(context: Context, state: State): Task<StageEnd> {
+  const { problem } = context;
+  if (!hasReserve(problem)) return { isLast: true };
+  yield 200 + problem.groups + problem.nodes;
+  const search = new SwapSearch(context, problem, state);
+  const meter = new Meter();
+  do yield* meter.run(search.iterate());
+  while (meter.spent < swapWork(problem) / SWAPS.stages);
+  search.save();
+  return { isLast: false };
+}
+
+class SwapSearch {
+  readonly #state: State;
+  readonly #packing: Packing;
+  readonly #fleets: Fleets;
+  readonly #swaps: Swaps;
+  readonly #mending: Mending;
+  readonly #failures: Map<number, number>;
+  #losses: number;
+  /** The value of the packing of the best plan. */
+  #best: number;
+
+  constructor({ replicas, model }: Context, problem: ReservedProblem, state: State) {
+    const slots = Math.min(problem.maxSlots, Math.max(4, evaluate(problem, state.best).slots + 2));
+    const options = { alpha: guidingAlpha(problem), evictions: 'chained', slots, heat: 1 } as const;
+    const packing = new Packing(problem, replicas, new Rng(state.random), options, state.best);
+    for (const node of spareNodes(problem, state.best) ?? []) packing.setOpen(node, true);
+    for (const [node, isKept] of problem.kept.entries())
+      if (isKept && !problem.closed[node]) packing.setOpen(node, true);
+    packing.commit();
+    this.#state = state;
+    this.#packing = packing;
+    this.#best = packing.value;
+    this.#fleets = new Fleets(packing, model);
+    this.#swaps = new Swaps(packing);
+    this.#mending = new Mending(problem, packing, this.#swaps);
+    this.#mending.reset();
+    this.#mending.allowStranding();
+    this.#failures = new Map(state.swaps?.failures);
+    this.#losses = state.swaps?.losses ?? (state.best.length > 0 ? LOSSES.most : LOSSES.first);
+    if (!state.swaps && state.best.length > 0)
+      while (this.#losses > 1.3 && !this.#fleets.covers(packing.open.members, this.#losses + 0.2))
+        this.#losses -= 0.1;
+  }
+
+  save(): void {
+    this.#state.swaps = { losses: this.#losses, failures: [...this.#failures] };
+    this.#state.random = this.#packing.random.state;
+  }
+
+  /** Tries one fleet. The packing stays as it was unless the result is accepted. */
+  *iterate(): Task<void> {
+    const [packing, fleets] = [this.#packing, this.#fleets];
+    const { random, problem, options, replicas } = packing;
+    const present = [...packing.open.members];
+    const priceOf = (nodes: NodeSet): number => sum(nodes.map((node) => problem.price[node]));
+    const nodePrice = priceOf(present) / present.length;
+    const isFar = random.below(6) === 0;
+    const fleet = this.#propose(present, isFar, nodePrice);
+    yield 20 + fleets.takeWork();
+    const allowance = HEAT.acceptance * nodePrice * random.exponential();
+    const limit = packing.value + allowance;
+    const change = fleets.costOf(fleet) - fleets.costOf(present);
+    if (change > -0.02 * nodePrice) this.#losses = Math.max(1, this.#losses - LOSSES.onSuccess);
+    const evicted = replicas.home.filter(
+      (home, i) => packing.node[i] !== home && packing.open.has(home),
+    ).length;
+    const failed = this.#failures.get(priceOf(fleet)) ?? 0;
+    if (change > allowance + options.alpha * evicted || random.below(3 + failed) >= 3) return;
+    const isPacked = yield* this.#pack(present, fleet, isFar);
+    if (!isPacked || packing.value <= limit + 2 * options.alpha) {
+      const patience = (200 + replicas.count) * (1 + Math.min(8, failed / 2));
+      this.#mending.reset();
+      if (isPacked && (yield* this.#mending.mend(patience))) {
+        if (yield* this.#accepts(limit, patience)) packing.commit();
+      } else {
+        this.#failures.set(priceOf(fleet), failed + 1);
+        this.#losses = Math.min(LOSSES.most, this.#losses + LOSSES.onFailure);
+      }
+    }
+    packing.rollBack(0);
+    yield this.#mending.takeWork();
+  }
+
+  #propose(present: NodeSet, isFar: boolean, nodePrice: number): NodeSet {
+    const fleets = this.#fleets;
+    const { random } = this.#packing;
+    const share = random.below(1000) / 1000;
+    const losses = Math.max(
+      1,
+      isFar && random.below(2) ? 1 + 2.5 * share : this.#losses + 0.8 * (share - 0.5),
+    );
+    if (isFar)
+      return fleets.walk(
+        fleets.build(losses) ?? present,
+        losses,
+        Infinity,
+        HEAT.far * nodePrice,
+        40 * present.length,
+      );
+    return random.below(8) > 0
+      ? fleets.walk(present, losses, 1 + random.below(2), HEAT.near * nodePrice, 200)
+      : present;
+  }
+
+  /** Moves the replicas onto the fleet, with the free room gathered on the emptiest node of some locations. */
+  *#pack(present: NodeSet, fleet: NodeSet, isFar: boolean): Task<boolean> {
+    const packing = this.#packing;
+    const { random, problem, replicas, free } = packing;
+    const closed = present.filter((node) => !fleet.includes(node));
+    const opened = fleet.filter((node) => !packing.open.has(node));
+    const roomOn = (node: number): number =>
+      Math.min(
+        ...replicas.weight
+          .slice(0, problem.requested)
+          .map((each, k) => each * free[node * problem.resources + k]),
+      );
+    // A node that comes back into use gets its own replicas back.
+    const isReturning = (node: number): boolean =>
+      opened.includes(node) && replicas.residents[node].length > 0;
+    const emptiest = fleet
+      .map((node) => ({
+        node,
+        room: isReturning(node) ? roomOn(node) - replicas.residents[node].length : roomOn(node),
+      }))
+      .sort((a, b) => b.room - a.room || a.node - b.node);
+    const pull = new Float64Array(problem.nodes);
+    const strength = pick(random, [0.05, 0.15, 0.4]);
+    const byLocation = Map.groupBy(emptiest, ({ node }) => problem.location[node]);
+    for (const [{ node }] of byLocation.values().take(pick(random, [0, 1, 3, 3]))) pull[node] = strength;
+    if ((yield* changeNodes(packing, opened, closed)).length > 0) return false;
+    const isGentle = !isFar && fleet !== present && random.below(2) === 0;
+    return yield* this.#swaps.pack((isFar ? 2 : 0.6) * replicas.count, pull, isGentle ? 0 : 20);
+  }
+
+  /** Whether the search goes on from the packing. A new best one must have slots and be robust, and is then offered. */
+  *#accepts(limit: number, patience: number): Task<boolean> {
+    const [packing, mending] = [this.#packing, this.#mending];
+    for (let retests = 0; ; retests++) {
+      yield* mending.restore(packing.replicas.home);
+      if (packing.value >= this.#best) return packing.value <= limit;
+      if (mending.isRobust()) break;
+      if (retests === MOST_RETESTS || !(yield* mending.mend(patience))) return false;
+    }
+    const { schedule, stuck } = yield* orderMoves(packing);
+    if (stuck.length > 0) return false;
+    yield* offer(packing.problem, this.#state, schedule);
+    if (this.#state.best === schedule) this.#best = packing.value;
+    return true;
+  }
+}

@@ -1,0 +1,90 @@
+import { expect, test } from 'vitest';
+import { startFrom } from '../../src/model/options/from.ts';
+import type { Options } from '../../src/model/options.ts';
+import type { Plan } from '../../src/model/plan.ts';
+import { readQuestion } from '../../src/model/read-question.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { solve } from '../../src/solver/solve.ts';
+import { allFeatures } from '../generate/all-features.ts';
+import { drawFleet, fleetSnapshot } from '../generate/fleet.ts';
+
+const engine = createEngine(loadHighsNode);
+const reserve = { rollouts: true, nodeLoss: true };
+
+async function planOf(snapshot: Snapshot, options: Options): Promise<Plan> {
+  const { plan, rejected } = await solve(snapshot, options, engine, 'test');
+  expect(rejected).toEqual([]);
+  return plan;
+}
+
+const routesOf = ({ slots }: Plan): Set<string> =>
+  new Set(slots.flatMap(({ moves }) => moves.map(({ replica, to }) => `${replica} ${to}`)));
+const valueOf = ({ objective }: Plan): number => Number(objective.levels[0].value);
+
+const snapshot = fleetSnapshot(drawFleet(14, 1, { hasRules: true }));
+const earlier = await planOf(snapshot, { reserve });
+const from = startFrom(earlier);
+
+test('an unchanged cluster keeps its plan, for a fraction of the work', async () => {
+  const plan = await planOf(snapshot, { reserve, from });
+  expect(plan.slots).toEqual(earlier.slots);
+  expect(plan.work).toBeLessThan(earlier.work / 5);
+  expect(await planOf(snapshot, { reserve, from: { ...from, moves: from.moves.toReversed() } })).toEqual(
+    plan,
+  );
+});
+
+test('a new pod on a node that the plan empties moves too, and the other moves stay', async () => {
+  const [node] = from.emptied ?? [];
+  const added = { name: 'added', requests: { cpu: '100m' }, replicas: { [node]: 1 } };
+  const plan = await planOf({ ...snapshot, workloads: [...snapshot.workloads, added] }, { reserve, from });
+  expect(plan.slots.flatMap(({ emptied }) => emptied)).toContain(node);
+  expect(routesOf(plan).intersection(routesOf(earlier)).size).toBeGreaterThan(0.9 * routesOf(earlier).size);
+});
+
+test('a clearly better plan replaces a poor one', async () => {
+  const poor = await planOf(snapshot, {
+    reserve,
+    maxMoves: Math.floor(earlier.objective.moves / 2),
+    workLimit: 20_000,
+  });
+  const plan = await planOf(snapshot, { reserve, from: startFrom(poor), workLimit: 100_000 });
+  expect(poor.objective.moves).toBeGreaterThan(0);
+  expect(valueOf(plan)).toBeLessThan(0.97 * valueOf(poor));
+});
+
+test('a plan that no longer fits leaves the search as it is without one', async () => {
+  const options = { reserve, workLimit: 30_000 };
+  const gone = { ...from, moves: from.moves.map((move) => ({ ...move, to: 'gone' })) };
+  expect((await planOf(snapshot, { ...options, from: gone })).placement).toEqual(
+    (await planOf(snapshot, options)).placement,
+  );
+});
+
+test('every twentieth plan gets a full search', () => {
+  const after = (age: number) => startFrom({ ...earlier, options: { from: { ...from, age } } }).age;
+  expect([1, 19, 20].map(after)).toEqual([2, 20, 1]);
+});
+
+test('a request may bring the whole plan, whose faults are reported in their place', () => {
+  expect(readQuestion({ snapshot, options: { from: earlier } })).toMatchObject({ options: { from } });
+  expect(readQuestion({ snapshot, options: { from: { slots: [{}] } } })).toMatchObject({
+    errors: [{ pointer: expect.stringContaining('/options/from/slots/0') }],
+  });
+});
+
+test('a plan for other options is repaired within every rule', async () => {
+  let started = 0;
+  for (let seed = 0; seed < 25; seed++) {
+    const request = allFeatures(seed, seed % 3 ? 'tiny' : 'larger');
+    const loose = await planOf(request.snapshot, { keepSpread: false, allowRecreate: true, workLimit: 3000 });
+    const plan = await planOf(request.snapshot, {
+      ...request.options,
+      from: startFrom(loose),
+      workLimit: 3000,
+    });
+    if (plan.options.from) started += 1;
+  }
+  expect(started).toBeGreaterThan(5);
+});
