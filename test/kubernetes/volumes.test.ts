@@ -142,6 +142,19 @@ test('a bound local volume keeps its node, with or without a pod', async () => {
   expect(await outcome(web({ emptyDir: {} }), { ...local, status: { phase: 'Released' } })).toHaveLength(1);
 });
 
+test("the volumes of Istio's proxy hold no data to lose", async () => {
+  const warned = async (...names: string[]) => {
+    const metadata = { annotations: { 'sidecar.istio.io/status': '{}' } };
+    const spec = { volumes: names.map((name) => ({ name, emptyDir: {} })) };
+    const { answer } = await planned(list(nodes, deployment('web', ['n1'], { metadata, spec })));
+    return answer.warnings.some(({ code }) => code === 'empty-dir');
+  };
+  expect([await warned('istio-data', 'workload-socket'), await warned('istio-data', 'cache')]).toEqual([
+    false,
+    true,
+  ]);
+});
+
 test('losing an emptyDir gets a warning, unless it is in memory', async () => {
   const warned = async (volume: Json, annotations?: Json) => {
     const [, , pod] = web(volume);

@@ -95,7 +95,9 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
     ...reasonsOfSpec(spec, warnings),
     !isReady && 'not-ready',
   ];
-  const emptyDirNames = lost.flatMap((volume) => (volume.kind === 'empty-dir' ? [volume.name] : []));
+  const emptyDirNames = lost
+    .flatMap((volume) => (volume.kind === 'empty-dir' ? [volume.name] : []))
+    .filter((name) => !(annotations.has('sidecar.istio.io/status') && ISTIO_VOLUMES.includes(name)));
   const demands = readDemands(spec, warnings);
   const holder = { namespace: object.namespace, labels: meta.at('labels').texts() };
   return {
@@ -150,6 +152,9 @@ function nodeOfDaemon({ claimed }: Known<Pod>, { terms = [] }: NodeDemands): str
   );
   return named && isDaemonPod(claimed.raw as Pod) ? named.values?.[0] : undefined;
 }
+
+/** The injected proxy fills these again when it starts. */
+const ISTIO_VOLUMES = ['istio-data', 'workload-socket', 'credential-socket', 'workload-certs'];
 
 /** Profiles of kube-scheduler that differ only in scoring. */
 const KUBE_SCHEDULERS = [
