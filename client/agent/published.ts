@@ -2,6 +2,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { BillHistory } from '../../src/planning/realized-saving.ts';
 import type { Report } from '../../src/planning/report/format.ts';
+import { forAgent } from '../../src/planning/report/reader.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import { type Kube, METADATA_ONLY } from '../cluster/kube.ts';
 import { NAMESPACE } from '../execute/names.ts';
@@ -84,11 +85,13 @@ export async function publishData(kube: Kube, data: Data): Promise<void> {
 }
 
 function abridged(report: Report): Report {
+  const message = 'This report omits pods. Run `restow plan` for all of it.';
   return {
     ...report,
     steps: report.steps.map(({ plan: _, ...step }) => step),
     nodes: report.nodes.map((node) => ({ ...node, pods: [] })),
-    caveats: [...report.caveats, 'This report omits pods. Run `restow plan` for all of it.'],
+    caveats: [...report.caveats, message],
+    risks: [...(report.risks ?? []), { code: 'abridged', source: 'input', message }],
   };
 }
 
@@ -102,6 +105,8 @@ export async function publishedFigures(kube: Kube): Promise<Figures | undefined>
 }
 
 export async function publishedReport(kube: Kube): Promise<Report | undefined> {
-  const { report } = await publishedData(kube);
-  return report ? JSON.parse(gunzipSync(Buffer.from(report, 'base64')).toString()) : undefined;
+  const { report, figures = '{}' } = await publishedData(kube);
+  if (!report) return undefined;
+  const { mode = 'report' }: Partial<Figures> = JSON.parse(figures);
+  return forAgent(JSON.parse(gunzipSync(Buffer.from(report, 'base64')).toString()), mode);
 }

@@ -52,7 +52,7 @@ export async function readClusterFiles(
     throw new Failure(`${title}: a snapshot cannot be combined with other input`, 2);
   if (snapshots.length === 1) return { document: snapshots[0] };
   if (objects.size === 0)
-    throw new Failure(`${title}: found no Nodes or Pods. Take a dump with:\n  ${DUMP_COMMAND}`, 2);
+    throw new Failure(`${title}: found no Nodes or Pods. Export your cluster with:\n  ${DUMP_COMMAND}`, 2);
   return { objects };
 }
 

@@ -186,11 +186,8 @@ function blockerText({ blockers, steps, currency, plan, nodesToRemove: removed }
   );
 }
 
-const TITLES: Partial<Record<StepId, string>> = {
-  'instance-types': 'Cheaper node types',
-  'replicated-restarts': 'Restart replicas',
-  'right-size': 'Lower requests',
-};
+/** Titles that would leave the flags no room. */
+const TITLES: Partial<Record<StepId, string>> = { 'replicated-restarts': 'Restart replicas' };
 
 /** The steps that save, after an empty line. Each row adds to those above it. */
 function stepsTable({ steps, currency }: Report, width: number, room: number): string[] {

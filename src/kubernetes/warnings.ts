@@ -35,7 +35,7 @@ const MEANING = {
   'nominated-node': 'Capacity is reserved for a pending pod that is bound for this node.',
   'overhead-too-large': 'Daemon and terminating pods request more than the node has.',
   'owner-cycle': 'Its ownerReferences form a cycle.',
-  'partial-dump': `The dump looks partial. Take a full one before you remove any node: ${DUMP_COMMAND}`,
+  'partial-dump': `The dump looks partial. Export the whole cluster before you remove any node: ${DUMP_COMMAND}`,
   'pending-elsewhere':
     'Pods wait for another scheduler, so no room is kept or made for them. Count them with --unpin other-scheduler.',
   'pool-budget':

@@ -26,7 +26,7 @@ export function prepareDump(
     errors.add(
       ['objects'],
       'required',
-      () => `the dump has no ${lacking[1]}. Take a full one: ${DUMP_COMMAND}`,
+      () => `the dump has no ${lacking[1]}. Export the whole cluster: ${DUMP_COMMAND}`,
     );
   else {
     const read = { partial: [...partial], notices: [...notices, ...(settings.notices ?? [])] };

@@ -94,6 +94,15 @@ export const planning: Cases = {
     await see(region(page, 'Summary'), '7,300.00 USD');
   },
 
+  async 'the GPU example shows its GPUs, and a button makes room'(page) {
+    await button(page, 'GPU cluster').click();
+    await see(tile(page, 'gpu-2'), /GPU\d+%/);
+    await button(page, 'Make room').waitFor();
+    await audit(page, 'gpu');
+    await button(page, 'Make room').click();
+    await see(region(page, 'Summary'), /^Make room for 1 pending pod: 1 move/);
+  },
+
   async 'the call graph and the filter'(page) {
     await upload(page, 'boutique.json', {
       snapshot: example('boutique/snapshot'),

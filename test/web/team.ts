@@ -4,6 +4,7 @@ import {
   audit,
   button,
   type Cases,
+  downloaded,
   example,
   MARKUP,
   region,
@@ -51,13 +52,31 @@ export const approvals: Cases = {
     await page.goto(`${team.url}/#/deployments`);
     await signIn(page, adminKey);
     await see(page.getByRole('row'), /production.*Awaiting approval.*8,760 USD.*7,300 USD/);
-    await see(region(page, 'Totals in USD'), /Possible saving.*Planned: /s);
+    await see(region(page, 'Totals in USD'), /Planned saving.*Planned: /s);
     await audit(page, 'deployments');
     await page.getByRole('link', { name: 'production' }).click();
     await see(region(page, 'Waiting for a decision'), MARKUP);
     await region(page, 'Waiting for a decision').getByRole('link').click();
     await see(region(page, 'Decision'), MARKUP);
     await page.getByLabel('Reason').fill('Change 42');
+    for (const [width, height] of [
+      [1280, 720],
+      [375, 740],
+    ]) {
+      await page.setViewportSize({ width, height });
+      await page.evaluate('scrollTo(0, 0)');
+      for (const part of [
+        '.decision .badge',
+        '.decision .primary',
+        '.headline',
+        '.risks',
+        '.before-after svg',
+      ]) {
+        const box = await page.locator(part).last().boundingBox();
+        assert.ok(box.y + box.height <= height, `${part} needs scrolling at ${width} px`);
+      }
+    }
+    assert.doesNotMatch(await page.textContent('main'), /restow apply|\s--[a-z]/);
     await audit(page, 'review');
     await tile(page, 'n3').click();
     await see(page.getByRole('complementary'), 'cannot move');
@@ -79,6 +98,33 @@ export const approvals: Cases = {
     await see(region(page, 'Change in the bill'), '730.00');
     await see(region(page, 'History'), 'Applied');
     await audit(page, 'savings');
+  },
+
+  async 'the fleet sorts, marks estimates and exports; a deployment shows its bill and plans'(page) {
+    const snapshot = example('hand/snapshot');
+    await call('PUT', 'deployments/007/snapshot', { ...snapshot, assumptions: { estimatedPrices: true } });
+    for (const pricePerHour of [1000, 2000]) {
+      const nodes = snapshot.nodes.map((node) => ({ ...node, pricePerHour }));
+      await call('PUT', 'deployments/dear/snapshot', {
+        snapshot: { ...snapshot, nodes },
+        options: { maxMoves: 0 },
+      });
+    }
+    await page.goto(`${team.url}/#/deployments`);
+    await signIn(page, adminKey);
+    await see(page.getByRole('row'), /007.*≈ 8,760 USD/);
+    await button(page, 'Name').click();
+    await see(page.getByRole('row').nth(1), '007');
+    await button(page, 'Bill per month').click();
+    await see(page.getByRole('row').nth(1), /^dear.*4,380,000 USD/);
+    await audit(page, 'fleet');
+    assert.match(await downloaded(page, 'Download CSV'), /^'007,USD,8760,,,true,3,0,3,0,\d{4}-/m);
+    await page.getByRole('link', { name: 'dear' }).click();
+    await see(region(page, 'Bill'), /2 snapshots.*4,380,000.00 USD.*2,190,000/);
+    await audit(page, 'deployment');
+    await button(page, 'Plan now').click();
+    await see(region(page, 'Decision'), 'Nothing to do');
+    assert.equal(await button(page, 'Approve').count(), 0);
   },
 
   async 'an outdated plan can only be rejected'(page) {

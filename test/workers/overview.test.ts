@@ -71,3 +71,20 @@ test('the list has bills, savings, ages and approvals, with totals of all pages 
   await planned('waiting');
   expect((await call('GET', 'deployments')).items[0].overview.waitingApprovals).toBe(1);
 });
+
+test('the snapshots give the bill over time, and estimates are marked', async () => {
+  await call('PUT', 'deployments/guessed/snapshot', { ...hand, currency: 'CHF' });
+  await call('PUT', 'deployments/guessed/snapshot', {
+    ...hand,
+    currency: 'CHF',
+    nodes: hand.nodes.map((each) => ({ ...each, pricePerHour: 1 })),
+    assumptions: { estimatedPrices: true },
+  });
+  const history = await call('GET', 'deployments/guessed/snapshots');
+  expect(history.items.map(({ bill }: { bill: object }) => bill)).toEqual([
+    { currency: 'CHF', monthly: '2190', unpricedNodes: 0, isEstimated: true },
+    { currency: 'CHF', monthly: '8760', unpricedNodes: 0 },
+  ]);
+  const { items, totals } = await call('GET', 'deployments?limit=1');
+  expect([items[0].overview.isEstimated, totals[0].isEstimated]).toEqual([true, true]);
+});

@@ -31,7 +31,8 @@ test('a released database gives the same responses, and its running job finishes
   const withoutOverview = JSON.stringify({
     items: items.map((item: object) => ({ ...item, overview: undefined })),
   });
-  const withoutLinks = async (path: string) => (await get(path)).replaceAll(/,"scoresUrl":"[^"]+"/g, '');
+  const withoutLinks = async (path: string) =>
+    (await get(path)).replaceAll(/,"scoresUrl":"[^"]+"|,"bill":\{"currency":"\w+","monthly"[^}]+\}/g, '');
   for (const [path, digest] of Object.entries(released.responses))
     expect(await sha256(path === '/v1/deployments' ? withoutOverview : await withoutLinks(path)), path).toBe(
       digest,

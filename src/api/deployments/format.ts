@@ -1,12 +1,14 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import { Amount } from '../../model/values/amounts.ts';
 import { PlainName } from '../../model/values/names.ts';
+import { monthlyAmount } from '../../planning/report/wording.ts';
 import { deploymentByName, type KnownDeployment, type StoredSnapshot } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
-import { DeploymentOverview } from './overview.ts';
+import { DeploymentOverview, type StoredBill } from './overview.ts';
 
 /** Named deployments as the API shows them. */
 
@@ -20,6 +22,18 @@ export const DeploymentSnapshot = z
     nodes: z.int(),
     workloads: z.int(),
     replicas: z.int(),
+    bill: z
+      .strictObject({
+        currency: z.string(),
+        monthly: Amount.describe('For all nodes that have a price, with commitments and traffic.'),
+        unpricedNodes: z.int(),
+        isEstimated: z.boolean().optional(),
+      })
+      .meta({
+        id: 'SnapshotBill',
+        description: 'In the list of snapshots, which so gives the bill over time.',
+      })
+      .optional(),
     warnings: z
       .array(z.string())
       .optional()
@@ -69,6 +83,20 @@ export function snapshotShown(
     nodes,
     workloads,
     replicas,
+  };
+}
+
+export function snapshotWithBill(snapshot: StoredSnapshot): z.infer<typeof DeploymentSnapshot> {
+  if (!snapshot.bill) return snapshotShown(snapshot);
+  const { currency, perHour, unpriced, isEstimated }: StoredBill = JSON.parse(snapshot.bill);
+  return {
+    ...snapshotShown(snapshot),
+    bill: {
+      currency,
+      monthly: monthlyAmount(perHour),
+      unpricedNodes: unpriced,
+      ...(isEstimated && { isEstimated }),
+    },
   };
 }
 

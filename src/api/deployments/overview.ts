@@ -15,6 +15,7 @@ const FIGURES = {
   currency: z.string(),
   monthlyBill: Amount.describe('For all nodes of the latest snapshot that have a price.'),
   unpricedNodes: z.int().describe('Nodes that the bill leaves out.'),
+  isEstimated: z.boolean().optional().describe('True if prices are estimated, and so every amount is.'),
   possibleMonthlySaving: Amount.optional().describe(
     "The saving in the newest plan's report. Absent if that plan is for an earlier snapshot, has been applied or has failed, makes room, or raises the bill.",
   ),
@@ -39,12 +40,19 @@ export const DeploymentTotal = z
     description: 'The sum of the known figures in one currency, and the greatest age.',
   });
 
+/** The bill in a snapshot's row. An earlier release did not say whether it is estimated. */
+export type StoredBill = Bill & { readonly isEstimated?: boolean };
+
+export function billToStore(snapshot: Snapshot): StoredBill {
+  return { ...billOf(snapshot), isEstimated: snapshot.assumptions?.estimatedPrices === true };
+}
+
 /** The overview of each of the tenant's deployments, by ID. */
 export async function overviews(store: TenantStore, now: number): Promise<Map<string, Overview>> {
   const found = new Map<string, Overview>();
   for (const row of await listOverviews(store)) {
-    const bill = row.bill ?? (await addBill(store, row));
-    if (bill) found.set(row.id, withReported(overviewOf(row, JSON.parse(bill), now), row, now));
+    const bill = await completedBill(store, row);
+    if (bill) found.set(row.id, withReported(overviewOf(row, bill, now), row, now));
   }
   return found;
 }
@@ -60,19 +68,33 @@ function withReported(overview: Overview, { reportedSaving }: OverviewRow, now: 
   return { ...overview, possibleMonthlySaving: monthlySaving };
 }
 
-/** An earlier release stored no bill with a snapshot. @returns undefined if the deployment was deleted meanwhile */
-async function addBill(
+/**
+ * A snapshot's bill. An earlier release stored none, or a part of it, and this adds the rest.
+ * @returns undefined if the deployment was deleted meanwhile
+ */
+export async function completedBill(
   store: TenantStore,
-  { id, snapshot, digest }: OverviewRow,
-): Promise<string | undefined> {
+  {
+    id,
+    snapshot,
+    digest,
+    bill: text,
+  }: Pick<OverviewRow, 'id' | 'snapshot' | 'digest'> & { bill?: string | null | undefined },
+): Promise<StoredBill | undefined> {
+  const stored: StoredBill | null = JSON.parse(text ?? 'null');
+  if (stored?.isEstimated !== undefined) return stored;
   const json = await deploymentText(store, id, digest);
   if (json === null) return undefined;
-  const bill = JSON.stringify(billOf(JSON.parse(json) as Snapshot));
-  await store.db.batch([setSnapshotBill(store, snapshot, bill)]);
+  const bill = billToStore(JSON.parse(json));
+  await store.db.batch([setSnapshotBill(store, snapshot, JSON.stringify(bill))]);
   return bill;
 }
 
-function overviewOf(row: OverviewRow, { currency, perHour, unpriced }: Bill, now: number): Overview {
+function overviewOf(
+  row: OverviewRow,
+  { currency, perHour, unpriced, isEstimated }: StoredBill,
+  now: number,
+): Overview {
   const possible = possibleSaving(row, currency);
   const history: BillHistory | null = JSON.parse(row.bills ?? 'null');
   const realized = history && realizedSaving(history, now).perHour;
@@ -80,6 +102,7 @@ function overviewOf(row: OverviewRow, { currency, perHour, unpriced }: Bill, now
     currency,
     monthlyBill: monthlyAmount(perHour),
     unpricedNodes: unpriced,
+    ...(isEstimated && { isEstimated }),
     ...(possible && { possibleMonthlySaving: monthlyAmount(possible) }),
     ...(realized && { realizedMonthlySaving: monthlyAmount(realized) }),
     waitingApprovals: row.waiting,
@@ -110,6 +133,7 @@ export function totalsOf(all: Iterable<Overview>): z.infer<typeof DeploymentTota
       planned: possible.length,
       monthlyBill: sumOf(some.map(({ monthlyBill }) => monthlyBill)),
       unpricedNodes: some.reduce((sum, { unpricedNodes }) => sum + unpricedNodes, 0),
+      ...(some.some(({ isEstimated }) => isEstimated) && { isEstimated: true }),
       ...(possible.length > 0 && { possibleMonthlySaving: sumOf(possible) }),
       ...(realized.length > 0 && { realizedMonthlySaving: sumOf(realized) }),
       waitingApprovals: some.reduce((sum, { waitingApprovals }) => sum + waitingApprovals, 0),

@@ -5,7 +5,6 @@ import { issueWords } from '../../model/input/issue-words.ts';
 import { totalReplicas } from '../../model/replicas/placement.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { PlainName } from '../../model/values/names.ts';
-import { billOf } from '../../planning/realized-saving.ts';
 import { batchIf } from '../../store/batch-if.ts';
 import { extendApprovals, lapseApprovals } from '../../store/deployment-plans.ts';
 import {
@@ -50,8 +49,10 @@ import {
   findDeployment,
   nameOf,
   snapshotShown,
+  snapshotWithBill,
 } from './format.ts';
 import { changeOptions, readUpload } from './option-changes.ts';
+import { billToStore, completedBill } from './overview.ts';
 import { recordBill } from './savings.ts';
 import { survivingApprovals } from './still-holds.ts';
 
@@ -140,9 +141,10 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);
-      const { deployment } = await findDeployment(context);
+      const { deployment, snapshot } = await findDeployment(context);
+      await completedBill(storeOf(context), { ...snapshot, id: deployment.id, snapshot: snapshot.id });
       const rows = await listSnapshots(storeOf(context), deployment.id, page);
-      return context.json(toList(rows, page, snapshotShown));
+      return context.json(toList(rows, page, snapshotWithBill));
     },
   );
 
@@ -205,7 +207,7 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
     nodes: snapshot.nodes.length,
     workloads: snapshot.workloads.length,
     replicas: totalReplicas(snapshot.workloads),
-    bill: JSON.stringify(billOf(canonical)),
+    bill: JSON.stringify(billToStore(canonical)),
   };
   const warnings = upload.ignored.map(
     (name) => `${name} is ignored: a deployment holds the cluster as it is. Ask POST /v1/reports instead.`,

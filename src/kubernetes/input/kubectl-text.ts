@@ -58,6 +58,6 @@ function formOf(head: string): 'objects' | 'usage' {
   const [, command] = FORMS.find(([form]) => form.test(start)) ?? [];
   if (command === undefined) return 'objects';
   throw new ReadError(
-    `this is the output of ${command}, which lacks the scheduling rules. Take a dump with: ${DUMP_COMMAND} > dump.json`,
+    `this is the output of ${command}, which lacks the scheduling rules. Export your cluster with: ${DUMP_COMMAND} > dump.json`,
   );
 }

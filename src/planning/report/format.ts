@@ -247,7 +247,9 @@ const Next = z
       'deploy',
     ]),
     message: z.string(),
-    command: z.string().describe('For `restow plan`, add your input and flags.'),
+    command: z
+      .string()
+      .describe("For `restow plan`, add your input and flags. An agent's report may have none."),
   })
   .meta({ id: 'NextAction' });
 export type Next = z.infer<typeof Next>;

@@ -2,11 +2,13 @@ import { readableUnits, resourceUnits } from '../../model/quantity.ts';
 import { counted } from '../../model/values/counted.ts';
 import { oneLine } from '../../network/drawing.ts';
 import type { Report, ReportNode, Step } from './format.ts';
+import { inWordsOf } from './reader.ts';
 import { addedBy } from './steps.ts';
 import {
   disruption,
   findingsOf,
   formatAmount,
+  freesText,
   groupChangeText,
   groupTitle,
   isLikelyMistake,
@@ -54,6 +56,7 @@ function section(title: string, lines: string[], budget: number, head = '', isOp
 function stepRow(
   { title, status, monthlyCost, monthlySaving = '0', gap = '0', risk, requires, flags }: Step,
   adds: string | undefined,
+  reader: Report['reader'],
 ): string {
   // The text of `requires` can quote names from the input, so it is escaped.
   if (monthlyCost === undefined)
@@ -61,7 +64,7 @@ function stepRow(
   const fruitless =
     status === 'unsettled' ? 'A longer search may find a saving.' : 'No further saving found.';
   const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : fruitless;
-  const command = status === 'saves' && flags.length > 0 ? code(flags.join(' ')) : '';
+  const command = status === 'saves' && flags.length > 0 ? code(inWordsOf(reader, flags.join(' '))) : '';
   return row(
     title,
     formatAmount(monthlyCost),
@@ -115,14 +118,23 @@ export function markdownReport(report: Report): string {
     `## ${headline}`,
     [plan.slots.length > 0 ? sentence(disruption(plan)) : 'No pod moves.', ...facts].join(' '),
     ...caveats.map((text) => `> **Note:** ${quotesInput.has(text) ? code(text) : text}`),
+    section(
+      'Risks',
+      (report.risks ?? [])
+        .filter(({ source }) => source === 'plan')
+        .map(({ message }) => `- ${code(message)}`),
+      BUDGET.text / 2,
+      '',
+      true,
+    ),
     workloadTable(report),
     header('', ...Object.keys(columns)) + utilization('Cluster', cluster),
     steps.length > 1 &&
-      `### What else could be saved\n\nEach step includes those above it.\n\n${header('Step', `${currency} per month`, 'Saving', 'Adds', 'Gap', 'Risk', 'Flags')}${steps
+      `### What else could be saved\n\nEach step includes those above it.\n\n${header('Step', `${currency} per month`, 'Saving', 'Adds', 'Gap', 'Risk', report.reader ? 'Settings' : 'Flags')}${steps
         .filter(({ status }) => status !== 'included')
-        .map((step) => stepRow(step, addedBy(steps, step)))
+        .map((step) => stepRow(step, addedBy(steps, step), report.reader))
         .join('\n')}`,
-    `**Next:** ${sentence(next.message)} ${code(next.command)}`,
+    `**Next:** ${sentence(next.message)}${next.command && ` ${code(next.command)}`}`,
     section(
       'Node groups',
       cluster.groups.map((group) => utilization(code(groupTitle(group)), group)),
@@ -165,8 +177,9 @@ export function markdownReport(report: Report): string {
       'Blockers',
       blockers.map((blocker) => {
         const { cause, nodes, workloads } = blocker;
+        const frees = freesText(blocker, currency);
         const whose = workloads.length > 0 ? ` (${code(someOf(workloads, 120))})` : '';
-        return `- ${code(cause)} keeps ${counted(nodes.length, 'nodes')}${whose}: ${remedyText(blocker)}`;
+        return `- ${code(cause)} keeps ${counted(nodes.length, 'nodes')}${whose}: ${remedyText(blocker, report.reader)}${frees && `. That ${frees}`}`;
       }),
       BUDGET.text,
     ),

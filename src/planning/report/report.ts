@@ -28,6 +28,7 @@ import { setbackWarnings } from './setbacks.ts';
 import { firstStep, furtherSteps } from './steps.ts';
 import { withManifests } from './what-if.ts';
 import {
+  assumptionsOf,
   details,
   hasEstimatedTraffic,
   isLikelyMistake,
@@ -227,7 +228,7 @@ function factsOf(
 }
 
 function caveatsOf(plan: Plan, unpriced: number, warnings: readonly ReportWarning[]): string[] {
-  const { violations = [], unmet = [], unreached = [], assumptions } = plan;
+  const { violations = [], unmet = [], unreached = [] } = plan;
   const unprotected = new Set(warnings.filter(isProtectionWarning).map(({ subject }) => subject));
   const missed = unmet.length + unreached.length;
   return [
@@ -242,14 +243,10 @@ function caveatsOf(plan: Plan, unpriced: number, warnings: readonly ReportWarnin
     warnings.some(({ code }) => code === 'partial-dump') &&
       'The dump looks partial, so do not remove nodes yet. Plan from a full dump or the cluster.',
     warnings.find(({ code }) => code === RIGHT_SIZED)?.message,
-    assumptions?.estimatedPrices && 'Prices are estimated. Add a price file for real figures.',
-    hasEstimatedTraffic(plan) &&
-      'Traffic prices are estimated. State yours as trafficPrices in the price file.',
     warnings.some(({ code }) => code === 'unknown-traffic-cost') &&
       'The cost of some traffic is unknown, and may exceed the saving.',
-    assumptions?.sustainedUse && "Prices include Google's sustained-use discount for a full month.",
     unpriced > 0 &&
       `No price for ${counted(unpriced, 'nodes')}. Such nodes count as free, so the plan may fill them.`,
-    assumptions?.unpin?.length && `Pods may move despite these pins: ${assumptions.unpin.join(', ')}.`,
+    ...assumptionsOf(plan),
   ].filter((text) => typeof text === 'string');
 }

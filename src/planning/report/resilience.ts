@@ -4,10 +4,11 @@ import { type Resilience, resilienceOf } from '../../model/check/resilience.ts';
 import { maxBigint } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
+import { ownerKey } from '../rebind.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
 import type { Report } from './format.ts';
 import { briefly } from './steps.ts';
-import { monthlyAmount, roughly, signedMoney } from './wording.ts';
+import { monthlyAmount, roughly, signedMoney, someOf } from './wording.ts';
 
 const PARTS = {
   rollouts: {
@@ -79,9 +80,14 @@ export function failingText(
 }
 
 /** The faults that the cluster has with or without the plan. */
-export function existingFaults({ plan, resilience }: Pick<Report, 'plan' | 'resilience'>): string[] {
+export function existingFaults({
+  plan,
+  resilience,
+  nodes,
+}: Pick<Report, 'plan' | 'resilience' | 'nodes'>): string[] {
   if (plan.options.makeRoom) return [];
   const pending = (plan.room?.unplaced ?? []).reduce((sum, { pods, surge }) => sum + (surge ? 0 : pods), 0);
+  const together = nodes.length > 1 ? onOneNode(nodes) : [];
   return [
     pending > 0 && `no room for ${counted(pending, 'pending pods')}`,
     plan.inherited.length > 0 && counted(plan.inherited.length, 'broken placement rules'),
@@ -89,7 +95,18 @@ export function existingFaults({ plan, resilience }: Pick<Report, 'plan' | 'resi
       const { before, after } = resilience[part];
       return after > 0 && after <= before && failingText(resilience, part);
     }),
+    together.length > 0 && `all replicas of ${someOf(together, 30)} share one node`,
   ].filter((text) => text !== false);
+}
+
+/** The workloads with several replicas that are all on one node, and stay there. */
+function onOneNode(nodes: Report['nodes']): string[] {
+  const pods = nodes.flatMap(({ name, pods }) =>
+    pods.map(({ workload, leaves }) => ({ node: name, owner: ownerKey(workload), leaves })),
+  );
+  return [...Map.groupBy(pods, ({ owner }) => owner)]
+    .filter(([, all]) => all.length > 1 && all.every(({ node, leaves }) => node === all[0].node && !leaves))
+    .map(([owner]) => owner);
 }
 
 export function reserveCostText({ resilience, currency }: Pick<Report, 'resilience' | 'currency'>): string {

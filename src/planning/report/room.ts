@@ -88,9 +88,13 @@ export function roomFor({ pods, rollouts }: Room): string {
 }
 
 export function roomOfferText({ roomOffer: offer }: Pick<Report, 'roomOffer'>): string {
-  if (!offer) return '';
+  return offer ? `${offer.flags.join(' ')} makes ${offeredRoom(offer)}` : '';
+}
+
+/** Such as `room for 2 pending pods with 1 move`. */
+export function offeredRoom(offer: Room): string {
   const means = offer.newNodes ? `${counted(offer.newNodes, 'new nodes')} and ` : '';
-  return `${offer.flags.join(' ')} makes room for ${roomFor(offer)} with ${means}${counted(offer.moves, 'moves')}`;
+  return `room for ${roomFor(offer)} with ${means}${counted(offer.moves, 'moves')}`;
 }
 
 /** The headline of a plan that is for pending pods rather than for a saving. */

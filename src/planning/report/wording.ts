@@ -15,6 +15,7 @@ import type {
   RequestChange,
   Utilization,
 } from './format.ts';
+import { inWordsOf, type Reader } from './reader.ts';
 
 export const HOURS_PER_MONTH = 730;
 
@@ -69,6 +70,18 @@ export function purposeOf({ options }: Plan): string | undefined {
 
 export function hasEstimatedTraffic({ warnings }: Plan): boolean {
   return warnings.some(({ code, subject }) => code === 'estimated-prices' && subject === 'trafficPrices');
+}
+
+/** What the figures of a plan take for granted, as sentences. */
+export function assumptionsOf(plan: Plan): string[] {
+  const { estimatedPrices, sustainedUse, unpin = [] } = plan.assumptions ?? {};
+  return [
+    estimatedPrices && 'Prices are estimated. Add a price file for real figures.',
+    hasEstimatedTraffic(plan) &&
+      'Traffic prices are estimated. State yours as trafficPrices in the price file.',
+    sustainedUse && "Prices include Google's sustained-use discount for a full month.",
+    unpin.length > 0 && `Pods may move despite these pins: ${unpin.join(', ')}.`,
+  ].filter((text) => typeof text === 'string');
 }
 
 /** An hourly amount without the decimals beyond a millionth, which traffic charges have. */
@@ -371,8 +384,9 @@ export function freesText({ alone }: Blocker, currency: string): string {
 }
 
 /** The change that removes a blocker's cause, with the flags that do so. */
-export function remedyText({ cause, remedy, flags }: Blocker): string {
-  return flags.length > 0 ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${flags.join(' ')})` : remedy;
+export function remedyText({ cause, remedy, flags }: Blocker, reader?: Reader): string {
+  const settings = inWordsOf(reader, flags.join(' '));
+  return settings ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${settings})` : remedy;
 }
 
 /** Such as `create 2 c6a.large in us-east-1a, like web`. */

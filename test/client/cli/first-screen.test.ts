@@ -126,6 +126,13 @@ test('a blocker promises only the nodes that nothing else keeps', async () => {
   );
 });
 
+test('replicas that share one node and stay there are named', async () => {
+  const dump = file(list(big, small, deployment('web', ['big', 'big']), deployment('api', ['big', 'small'])));
+  expect((await restow('plan', dump, '--max-moves', '0')).text).toContain(
+    'all replicas of shop/web share one node',
+  );
+});
+
 test('a few moves are listed', async () => {
   expect((await restow('plan', file(list(big, small, web)))).out).toContain(
     '  Remove 1 of 2 nodes (big) by moving 1 pod. No downtime.\n    shop/web: big → small\n',

@@ -1,10 +1,11 @@
-import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import type { JSX } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { PendingReport, PlanRequest } from '../../../sdk/typescript/src/index.ts';
 import { MAX_WORK_LIMIT } from '../../../src/model/options.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { htmlReport } from '../../../src/planning/report/html.ts';
 import { markdownReport } from '../../../src/planning/report/markdown.ts';
+import { forPage } from '../../../src/planning/report/reader.ts';
 import { fetchAsset } from '../api/fetch-asset.ts';
 import { Problem } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
@@ -13,6 +14,7 @@ import { download, downloadPlan } from '../ui/download.ts';
 import type { PanelExtras } from './node-panel.tsx';
 import { PlanView } from './plan-view.tsx';
 import type { StepsProps } from './steps.tsx';
+import type { SummaryProps } from './summary.tsx';
 
 interface Props extends Pick<PanelExtras, 'actions'> {
   report: Report;
@@ -20,7 +22,7 @@ interface Props extends Pick<PanelExtras, 'actions'> {
   /** The job whose report has the further steps. */
   job: string;
   onStep?: StepsProps['onPlan'];
-  children?: ComponentChildren;
+  summary?: SummaryProps;
 }
 
 const FIRST_WORK_LIMIT = 5_000_000;
@@ -31,7 +33,7 @@ function OnMount({ run }: { run: () => void }): null {
 }
 
 /** A plan with a server behind it. Further steps load at once; reasons are computed when the first node is opened. */
-export function LivePlan({ report: first, job, request, onStep, actions, children }: Props): JSX.Element {
+export function LivePlan({ report: first, job, request, onStep, actions, summary }: Props): JSX.Element {
   const [pending, setPending] = useState<PendingReport>();
   const whole = useQuery(
     async () => (await api().waitForReport(job, { maxOutageMs: 0, onProgress: setPending })) as Report,
@@ -56,8 +58,10 @@ export function LivePlan({ report: first, job, request, onStep, actions, childre
       isSamePlan: JSON.stringify(data.plan.slots) === JSON.stringify(plan.slots),
     };
   }, [workLimit]);
-  const report = { ...given, reasons: explanation.data?.reasons };
-  const exported = explanation.data?.isSamePlan ? report : given;
+  const reasons = explanation.data?.reasons;
+  const report = useMemo(() => ({ ...forPage(given), reasons }), [given, reasons]);
+  // A downloaded report has no controls, so it names the flags.
+  const exported = explanation.data?.isSamePlan ? { ...given, reasons } : given;
   const explain: PanelExtras['explain'] = ({ name }) => {
     if (workLimit === 0) return <OnMount run={() => setWorkLimit(FIRST_WORK_LIMIT)} />;
     if (explanation.isLoading)
@@ -95,6 +99,7 @@ export function LivePlan({ report: first, job, request, onStep, actions, childre
       report={report}
       explain={explain}
       actions={actions}
+      summary={summary}
       steps={{
         onPlan: onStep,
         status: <Problem {...whole} />,
@@ -115,7 +120,6 @@ export function LivePlan({ report: first, job, request, onStep, actions, childre
         </button>
       </div>
       <Problem error={downloadError} retry={saveHtml} />
-      {children}
     </PlanView>
   );
 }

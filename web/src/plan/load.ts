@@ -1,7 +1,13 @@
 import type { ReportNode, ReportPod, Size } from '../../../src/planning/report/format.ts';
 
 type PodState = 'running' | 'old' | 'new';
-export type Load = Record<PodState | 'before', Size> & { pods: Record<PodState, number> };
+export type Load = Record<PodState | 'before', Required<Size>> & { pods: Record<PodState, number> };
+
+export const RESOURCES = [
+  { key: 'cpu', short: 'CPU', title: 'CPU, cores', unit: 1000 },
+  { key: 'memory', short: 'Mem', title: 'Memory, GiB', unit: 2 ** 30 },
+  { key: 'gpu', short: 'GPU', title: 'GPUs', unit: 1 },
+] as const;
 
 /** @param step 0 is before the plan, 1 to n are its slots, and n + 1 is after it */
 function stateAt({ arrives = -1, leaves = Infinity }: ReportPod, step: number): PodState | undefined {
@@ -12,10 +18,10 @@ function stateAt({ arrives = -1, leaves = Infinity }: ReportPod, step: number): 
 
 export function loadAt({ pods }: ReportNode, step: number): Load {
   const load: Load = {
-    before: { cpu: 0, memory: 0 },
-    running: { cpu: 0, memory: 0 },
-    old: { cpu: 0, memory: 0 },
-    new: { cpu: 0, memory: 0 },
+    before: { cpu: 0, memory: 0, gpu: 0 },
+    running: { cpu: 0, memory: 0, gpu: 0 },
+    old: { cpu: 0, memory: 0, gpu: 0 },
+    new: { cpu: 0, memory: 0, gpu: 0 },
     pods: { running: 0, old: 0, new: 0 },
   };
   for (const pod of pods) {
@@ -28,11 +34,12 @@ export function loadAt({ pods }: ReportNode, step: number): Load {
   return load;
 }
 
-function add(sum: Size, size: Size): void {
+function add(sum: Required<Size>, size: Size): void {
   sum.cpu += size.cpu;
   sum.memory += size.memory;
+  sum.gpu += size.gpu ?? 0;
 }
 
-export function total(load: Load, resource: 'cpu' | 'memory'): number {
+export function total(load: Load, resource: keyof Size): number {
   return load.running[resource] + load.old[resource] + load.new[resource];
 }

@@ -7,6 +7,7 @@ import { NodeTile } from './node-tile.tsx';
 interface Props {
   nodes: ReportNode[];
   step: number;
+  isEstimated: boolean;
   selected: string | undefined;
   onSelect: (name: string) => void;
 }
@@ -42,7 +43,7 @@ function moveFocus(event: KeyboardEvent): void {
   tiles[next]?.focus();
 }
 
-export function NodeMap({ nodes, step, selected, onSelect }: Props): JSX.Element {
+export function NodeMap({ nodes, step, isEstimated, selected, onSelect }: Props): JSX.Element {
   const [focused, setFocused] = useState<string>();
   const isCompact = nodes.length > MAX_LABELLED;
   const zones = useMemo(
@@ -89,6 +90,7 @@ export function NodeMap({ nodes, step, selected, onSelect }: Props): JSX.Element
                     node={node}
                     step={step}
                     isCompact={isCompact}
+                    isEstimated={isEstimated}
                     isSelected={node.name === selected}
                     isTabStop={node === tabStop}
                   />

@@ -2,10 +2,10 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { counted } from '../../../src/model/values/counted.ts';
 import type { Report, ReportNode, ReportPod, Size } from '../../../src/planning/report/format.ts';
-import { perMonth, remedyText, sentence } from '../../../src/planning/report/wording.ts';
-import { number } from '../ui/format.ts';
+import { monthlyAmount, remedyText, sentence } from '../../../src/planning/report/wording.ts';
+import { amount, number } from '../ui/format.ts';
 import { List, Table } from '../ui/parts.tsx';
-import { loadAt } from './load.ts';
+import { loadAt, RESOURCES } from './load.ts';
 import { NodeReasons } from './node-reasons.tsx';
 
 /** The parts of the panel that only the live page has. */
@@ -49,10 +49,10 @@ export function NodePanel({
   }, []);
   const { plan, reasons } = report;
   const { before, running } = loadAt(node, plan.slots.length + 1);
-  const amount =
+  const shown =
     (size: Size) =>
-    (resource: 'cpu' | 'memory'): string =>
-      number(size[resource] / { cpu: 1000, memory: 2 ** 30 }[resource]);
+    ({ key, unit }: (typeof RESOURCES)[number]): string =>
+      number((size[key] ?? 0) / unit);
   const arriving = node.pods.filter(({ arrives }) => arrives).length;
   const blockers = report.blockers.filter(({ nodes }) => nodes.includes(node.name));
   return (
@@ -75,19 +75,21 @@ export function NodePanel({
           node.group,
           node.instanceType,
           node.isSpot && 'spot',
-          node.pricePerHour ? `${perMonth(node.pricePerHour)} ${report.currency} a month` : 'no price',
+          node.pricePerHour
+            ? `${amount(monthlyAmount(node.pricePerHour), report.isEstimated)} ${report.currency} a month`
+            : 'no price',
         ]
           .filter(Boolean)
           .join(' · ')}
       </p>
       <Table
         label="Requests"
-        rows={(['cpu', 'memory'] as const).filter((k) => node.capacity[k] > 0)}
+        rows={RESOURCES.filter(({ key }) => node.capacity[key])}
         columns={{
-          Requests: (k) => ({ cpu: 'CPU, cores', memory: 'Memory, GiB' })[k],
-          Before: amount(before),
-          After: amount(running),
-          Allocatable: amount(node.capacity),
+          Requests: ({ title }) => title,
+          Before: shown(before),
+          After: shown(running),
+          Allocatable: shown(node.capacity),
         }}
       />
       <h3>{headingOf(node, report)}</h3>
@@ -98,7 +100,8 @@ export function NodePanel({
           {reasons && <NodeReasons name={node.name} reasons={reasons} />}
           {explain
             ? explain(node)
-            : !reasons && (
+            : !reasons &&
+              !report.reader && (
                 <p class="muted">
                   For what would have to change, write this report with <code>--explain</code>.
                 </p>
@@ -108,7 +111,9 @@ export function NodePanel({
       {blockers.length > 0 && (
         <>
           <h3>Blockers on this node</h3>
-          <List items={blockers.map((blocker) => `${blocker.cause}: ${remedyText(blocker)}`)} />
+          <List
+            items={blockers.map((blocker) => `${blocker.cause}: ${remedyText(blocker, report.reader)}`)}
+          />
         </>
       )}
       {actions?.(node)}

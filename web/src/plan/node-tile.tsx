@@ -2,8 +2,9 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { counted } from '../../../src/model/values/counted.ts';
 import type { ReportNode } from '../../../src/planning/report/format.ts';
-import { perMonth } from '../../../src/planning/report/wording.ts';
-import { type Load, loadAt, total } from './load.ts';
+import { monthlyAmount } from '../../../src/planning/report/wording.ts';
+import { amount } from '../ui/format.ts';
+import { type Load, loadAt, RESOURCES, total } from './load.ts';
 
 interface Props {
   node: ReportNode;
@@ -11,12 +12,8 @@ interface Props {
   isCompact: boolean;
   isSelected: boolean;
   isTabStop: boolean;
+  isEstimated: boolean;
 }
-
-const RESOURCES = [
-  ['cpu', 'CPU'],
-  ['memory', 'Mem'],
-] as const;
 
 function stateOf({ outcome }: ReportNode, { pods }: Load, step: number): string {
   if (pods.old + pods.new > 0)
@@ -26,23 +23,27 @@ function stateOf({ outcome }: ReportNode, { pods }: Load, step: number): string 
   return outcome === 'unused' ? 'unused' : counted(pods.running, 'pods');
 }
 
-export function NodeTile({ node, step, isCompact, isSelected, isTabStop }: Props): JSX.Element {
+export function NodeTile({ node, step, isCompact, isSelected, isTabStop, isEstimated }: Props): JSX.Element {
   const load = loadAt(node, step);
   const state = stateOf(node, load, step);
   // A slot leaves most nodes as they are. Preact skips an element that it has seen before.
   return useMemo(() => {
-    const bars = RESOURCES.flatMap(([k, name]) => {
-      if (node.capacity[k] === 0) return [];
+    const bars = RESOURCES.flatMap(({ key: k, short: name }) => {
+      const capacity = node.capacity[k];
+      if (!capacity) return [];
       const [before, running, old, all] = [
         load.before[k],
         load.running[k],
         load.running[k] + load.old[k],
         total(load, k),
-      ].map((amount) => Math.round((100 * amount) / node.capacity[k]));
+      ].map((requested) => Math.round((100 * requested) / capacity));
       const style = `--before:${before}%;--running:${running}%;--old:${old}%;--all:${all}%`;
       return { name, style, text: before === all ? `${all}%` : `${before} → ${all}%` };
     });
-    const price = node.pricePerHour === undefined ? 'no price' : `${perMonth(node.pricePerHour)}/mo`;
+    const price =
+      node.pricePerHour === undefined
+        ? 'no price'
+        : `${amount(monthlyAmount(node.pricePerHour), isEstimated)}/mo`;
     const kind = [node.isControlPlane && 'control plane', node.instanceType, node.isSpot && 'spot']
       .filter(Boolean)
       .join(', ');

@@ -3,6 +3,7 @@ import { useMemo, useState } from 'preact/hooks';
 import type { Report } from '../../../src/planning/report/format.ts';
 import {
   findingsOf,
+  freesText,
   groupTitle,
   remedyText,
   roughly,
@@ -16,7 +17,7 @@ import { NodeMap } from './node-map.tsx';
 import { NodePanel, type PanelExtras } from './node-panel.tsx';
 import { SavingCurve } from './saving-curve.tsx';
 import { Steps, type StepsProps } from './steps.tsx';
-import { Summary } from './summary.tsx';
+import { Summary, type SummaryProps } from './summary.tsx';
 import { Timeline } from './timeline.tsx';
 
 const LEGEND = {
@@ -32,8 +33,14 @@ export function PlanView({
   report,
   children,
   steps,
+  summary,
   ...extras
-}: PanelExtras & { steps?: StepsProps; report: Report; children?: ComponentChildren }): JSX.Element {
+}: PanelExtras & {
+  steps?: StepsProps;
+  summary?: SummaryProps;
+  report: Report;
+  children?: ComponentChildren;
+}): JSX.Element {
   const { plan, blockers, calls, currency, cluster } = report;
   const findings = useMemo(() => findingsOf(report), [report]);
   const [step, setStep] = useState(plan.slots.length + 1);
@@ -65,7 +72,7 @@ export function PlanView({
   );
   return (
     <>
-      <Summary report={report} />
+      <Summary report={report} {...summary} />
       <Steps report={report} {...steps} />
       {children}
       <Card title="Node groups" hint="Requests are a share of the capacity that DaemonSets leave.">
@@ -80,7 +87,7 @@ export function PlanView({
         <div class="row spread">
           <div>
             <h2>Nodes</h2>
-            <p class="muted">Bars show CPU and memory. Select a node to see why it stays.</p>
+            <p class="muted">Bars show what pods request. Select a node to see why it stays.</p>
           </div>
           <input
             type="search"
@@ -105,7 +112,13 @@ export function PlanView({
             </span>
           )}
         </p>
-        <NodeMap nodes={nodes} step={step} selected={selected} onSelect={setSelected} />
+        <NodeMap
+          nodes={nodes}
+          step={step}
+          isEstimated={report.isEstimated}
+          selected={selected}
+          onSelect={setSelected}
+        />
       </section>
       {node && (
         <NodePanel
@@ -152,9 +165,10 @@ export function PlanView({
                 Cause: ({ cause }) => <span class="badge">{cause}</span>,
                 Nodes: ({ nodes }) => nodes.length,
                 [`${currency} a month`]: ({ monthlyCost }) => roughly(monthlyCost),
-                'To free them': (blocker) => (
+                Remedy: (blocker) => (
                   <>
-                    {remedyText(blocker)}
+                    {remedyText(blocker, report.reader)}
+                    {blocker.alone && `. That ${freesText(blocker, currency)}.`}
                     <p class="muted">{someOf(blocker.workloads, 80)}</p>
                   </>
                 ),

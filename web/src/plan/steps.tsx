@@ -1,8 +1,9 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Report, RequestChange, Step } from '../../../src/planning/report/format.ts';
+import { inWordsOf } from '../../../src/planning/report/reader.ts';
 import { addedBy, fruitlessText } from '../../../src/planning/report/steps.ts';
 import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
-import { Card } from '../ui/parts.tsx';
+import { Card, List } from '../ui/parts.tsx';
 
 /** The controls that only the live page has. */
 export interface StepsProps {
@@ -21,9 +22,10 @@ export function Steps({
   soFar,
   status,
 }: StepsProps & { report: Report }): JSX.Element | null {
-  const { steps, currency, monthlyBill } = report;
+  const { steps, currency, monthlyBill, reader } = report;
   const [first, ...further] = soFar ?? steps;
   if (further.length === 0 && !status) return null;
+  const unplanned = further.filter((step) => step.status === 'needs-data');
   const today = Number(monthlyBill.before);
   const row = (step: Step): JSX.Element => {
     const { id, title, monthlyCost = '0', monthlySaving = '0', gap = '0', risk, requires, flags } = step;
@@ -43,7 +45,8 @@ export function Steps({
           </span>
           {step !== first && (
             <span class="muted">
-              {risk} {requires} <code>{flags.join(' ')}</code>
+              {risk} {requires && inWordsOf(reader, requires)}{' '}
+              {reader !== 'page' && <code>{inWordsOf(reader, flags.join(' '))}</code>}
             </span>
           )}
           {step.changes && <RequestChanges changes={step.changes} />}
@@ -67,16 +70,20 @@ export function Steps({
       {status}
       {fruitlessText(further).map((text) => (
         <p key={text} class="muted">
-          {text}.
+          {inWordsOf(reader, text)}.
         </p>
       ))}
-      {further
-        .filter((step) => step.status === 'needs-data')
-        .map(({ id, title, requires, notes = [] }) => (
-          <p key={id} class="muted">
-            {title}: {[requires, ...notes].join(' ')}
-          </p>
-        ))}
+      {unplanned.length > 0 && (
+        <details>
+          <summary>Steps that need more data ({unplanned.length})</summary>
+          <List
+            initial={unplanned.length}
+            items={unplanned.map(({ title, requires, notes = [] }) =>
+              inWordsOf(reader, `${title}: ${[requires, ...notes].join(' ')}`),
+            )}
+          />
+        </details>
+      )}
     </Card>
   );
 }

@@ -2,104 +2,154 @@ import type { JSX } from 'preact';
 import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
+import { inWordsOf } from '../../../src/planning/report/reader.ts';
+import { existingFaults } from '../../../src/planning/report/resilience.ts';
+import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
 import {
+  assumptionsOf,
   change,
   findingsOf,
-  formatAmount,
-  requestedTitle,
+  otherShares,
   statedResources,
 } from '../../../src/planning/report/wording.ts';
-import { gapOf, number } from '../ui/format.ts';
-import { Stat } from '../ui/parts.tsx';
+import { amount, gapOf, number } from '../ui/format.ts';
+import { List, Stat } from '../ui/parts.tsx';
+import { BeforeAfter } from './before-after.tsx';
 
-export function Summary({ report }: { report: Report }): JSX.Element {
-  const {
-    headline,
-    plan,
-    cluster,
-    monthlySaving,
-    monthlyBill,
-    savedPercent,
-    currency,
-    facts,
-    caveats,
-    next,
-  } = report;
+/** What only the live page has. */
+export interface SummaryProps {
+  /** True where an approval is the next step. */
+  hidesNext?: boolean;
+  onMakeRoom?: (offer: NonNullable<Report['roomOffer']>) => void;
+}
+
+export function Summary({ report, hidesNext, onMakeRoom }: SummaryProps & { report: Report }): JSX.Element {
+  const { headline, plan, facts, next, roomOffer, reader } = report;
+  // A report of an earlier release has only caveats.
+  const risks = report.risks?.map(({ message }) => message) ?? report.caveats;
+  const assumptions = report.risks ? assumptionsOf(plan) : [];
+  const faults = existingFaults(report);
+  return (
+    <section class="card summary" aria-label="Summary">
+      <h2 class="headline">{headline}</h2>
+      <Figures report={report} />
+      <div class="risks">
+        <h3>Risks</h3>
+        {risks.length > 0 ? (
+          <div class="notice">
+            <List items={risks} initial={3} />
+          </div>
+        ) : (
+          <p class="muted">None found.</p>
+        )}
+      </div>
+      <BeforeAfter report={report} />
+      <div class="notes">
+        {assumptions.length > 0 && <p class="muted">{assumptions.join(' ')}</p>}
+        {faults.length > 0 && <p class="muted">Already wrong: {faults.join('; ')}.</p>}
+        {roomOffer && (
+          <p class="row">
+            {reader === 'page'
+              ? `A plan can make ${offeredRoom(roomOffer)}`
+              : inWordsOf(reader, roomOfferText(report))}
+            .
+            {onMakeRoom && (
+              <button type="button" onClick={() => onMakeRoom(roomOffer)}>
+                Make room
+              </button>
+            )}
+          </p>
+        )}
+        {!hidesNext && (
+          <p>
+            <strong>Next:</strong> {next.message}
+            {next.command ? (
+              <>
+                : <code>{next.command}</code>
+              </>
+            ) : (
+              '.'
+            )}
+          </p>
+        )}
+        <details>
+          <summary>What was checked and proved</summary>
+          <List items={facts} initial={facts.length} />
+        </details>
+        <p class="row">
+          {findingsOf(report).map(({ title, messages }) => (
+            <button
+              key={title}
+              type="button"
+              class="link"
+              onClick={() => document.getElementById('findings')?.focus()}
+            >
+              {title} ({messages.length})
+            </button>
+          ))}
+        </p>
+      </div>
+    </section>
+  );
+}
+
+function Figures({ report }: { report: Report }): JSX.Element {
+  const { plan, cluster, monthlySaving, monthlyBill, savedPercent, currency, isEstimated } = report;
   const { objective, downtime } = plan;
   const removed = report.nodesToRemove.length;
   const added = cluster.after.nodes - cluster.before.nodes + removed;
-  const [resource, memory] = statedResources(report);
+  const [resource, ...others] = [
+    ...statedResources(report).map(({ name, field }) => ({
+      resource: name,
+      text: change(cluster, (side) => side[field]),
+    })),
+    ...otherShares(cluster),
+  ];
   const costsMore = monthlySaving.startsWith('-');
   const label = costsMore ? 'Extra cost per month' : 'Saving per month';
   return (
-    <section class="card stack" aria-label="Summary">
-      <h2 class="headline">{headline}</h2>
-      <dl class={Number(monthlySaving) > 0 && !plan.violations?.length ? 'stats saving' : 'stats'}>
+    <dl class={Number(monthlySaving) > 0 && !plan.violations?.length ? 'stats saving' : 'stats'}>
+      <Stat
+        label={isEstimated ? `Estimated ${label.toLowerCase()}` : label}
+        value={amount(monthlySaving.replace('-', ''), isEstimated)}
+        unit={currency}
+      >
+        Bill:{' '}
+        {[...new Set([monthlyBill.before, monthlyBill.after].map((bill) => amount(bill, isEstimated)))].join(
+          ' → ',
+        )}
+        {Number(savedPercent) > 0 &&
+          ` (${isEstimated ? Math.floor(Number(savedPercent)) || '<1' : savedPercent}\u00a0%\u00a0less)`}
+      </Stat>
+      <Stat label="Gap to the best plan" value={gapOf(plan)}>
+        {plan.status === 'optimal' ? 'Proved optimal' : 'Not proved optimal'}
+      </Stat>
+      <Stat label="Nodes" value={change(cluster, ({ nodes }) => number(nodes))}>
+        {removed} removed{added > 0 && `, ${added} added`}
+      </Stat>
+      {resource && (
+        <Stat label={`Requested ${resource.resource}`} value={resource.text} unit="%">
+          {others.map((each) => `${each.resource} ${each.text} %`).join(', ')}
+        </Stat>
+      )}
+      {(cluster.before.gpus ?? cluster.after.gpus) && (
         <Stat
-          label={report.isEstimated ? `Estimated ${label.toLowerCase()}` : label}
-          value={formatAmount(monthlySaving.replace('-', ''))}
-          unit={currency}
+          label="Idle GPUs"
+          value={change(cluster, ({ gpus }) => number(gpus ? Math.floor(gpus.total - gpus.used) : 0))}
         >
-          {[...new Set([monthlyBill.before, monthlyBill.after].map((bill) => formatAmount(bill)))].join(
-            ' → ',
-          )}
-          {Number(savedPercent) > 0 && ` (${savedPercent}\u00a0%\u00a0less)`}
+          of {change(cluster, ({ gpus }) => number(gpus?.total ?? 0))}
         </Stat>
-        <Stat label="Gap to the best plan" value={gapOf(plan)}>
-          {plan.status === 'optimal' ? 'Proved optimal' : 'Not proved optimal'}
-        </Stat>
-        <Stat label="Nodes" value={change(cluster, ({ nodes }) => number(nodes))}>
-          {removed} removed{added > 0 && `, ${added} added`}
-        </Stat>
-        {resource && (
-          <Stat
-            label={requestedTitle(resource)}
-            value={change(cluster, (side) => side[resource.field])}
-            unit="%"
-          >
-            {memory && `Memory ${change(cluster, (side) => side[memory.field])} %`}
-          </Stat>
+      )}
+      <Stat label="Moves" value={number(objective.moves)}>
+        {counted(objective.slots, 'slots')},{' '}
+        {downtime > 0 ? (
+          <strong class="warn">
+            {counted(downtime, 'pods')} {isReplicatedOnly(plan.options) ? 'restarted' : 'with downtime'}
+          </strong>
+        ) : (
+          'no downtime'
         )}
-        {(cluster.before.gpus ?? cluster.after.gpus) && (
-          <Stat
-            label="Idle GPUs"
-            value={change(cluster, ({ gpus }) => number(gpus ? Math.floor(gpus.total - gpus.used) : 0))}
-          >
-            of {change(cluster, ({ gpus }) => number(gpus?.total ?? 0))}
-          </Stat>
-        )}
-        <Stat label="Moves" value={number(objective.moves)}>
-          {counted(objective.slots, 'slots')},{' '}
-          {downtime > 0 ? (
-            <strong class="warn">
-              {counted(downtime, 'pods')} {isReplicatedOnly(plan.options) ? 'restarted' : 'with downtime'}
-            </strong>
-          ) : (
-            'no downtime'
-          )}
-        </Stat>
-      </dl>
-      <p class="muted facts">
-        {facts.join(' ')}
-        {findingsOf(report).map(({ title, messages }) => (
-          <button
-            key={title}
-            type="button"
-            class="link warn"
-            onClick={() => document.getElementById('findings')?.focus()}
-          >
-            {title} ({messages.length})
-          </button>
-        ))}
-      </p>
-      {caveats.map((text) => (
-        <p key={text} class="notice">
-          {text}
-        </p>
-      ))}
-      <p>
-        <strong>Next:</strong> {next.message}: <code>{next.command}</code>
-      </p>
-    </section>
+      </Stat>
+    </dl>
   );
 }

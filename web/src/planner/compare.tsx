@@ -1,8 +1,7 @@
 import type { JSX } from 'preact';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { oneLine } from '../../../src/network/drawing.ts';
-import { formatAmount } from '../../../src/planning/report/wording.ts';
-import { gapOf } from '../ui/format.ts';
+import { amount, gapOf } from '../ui/format.ts';
 import { Card, Table } from '../ui/parts.tsx';
 import type { Run } from './use-planner.ts';
 
@@ -65,7 +64,7 @@ export function Compare({
           ),
           Options: (run) => changedSettings(run, runs[0]),
           'Saving per month': ({ report }) =>
-            `${formatAmount(report.monthlySaving)} ${report.currency}${report.isEstimated ? ', estimated' : ''}`,
+            `${amount(report.monthlySaving, report.isEstimated)} ${report.currency}${report.isEstimated ? ', estimated' : ''}`,
           Gap: ({ report }) => gapOf(report.plan),
           Moves: ({ report }) => report.plan.objective.moves,
           Slots: ({ report }) => report.plan.objective.slots,

@@ -144,17 +144,17 @@ export function OptionsForm({
           onChange={(keepSpread) => change({ keepSpread })}
         />
         <Check
-          label="Restart replicated workloads (--restarts replicated)"
+          label="Restart replicated workloads"
           checked={permitsRestarts(restarts, 'replicated')}
           onChange={(isOn) => setRestarts(isOn ? 'replicated' : undefined)}
         />
         <Check
-          label="Also those with scratch data or an operator (--restarts evictable)"
+          label="Also those with scratch data or an operator"
           checked={restarts === 'evictable'}
           onChange={(isOn) => setRestarts(isOn ? 'evictable' : 'replicated')}
         />
         <Check
-          label="Allow downtime (--allow-recreate)"
+          label="Allow downtime"
           checked={permissions.allowRecreate ?? options.allowRecreate ?? false}
           onChange={(allowRecreate) => {
             setPermissions({ ...permissions, allowRecreate: undefined, unpin: undefined });

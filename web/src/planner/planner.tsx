@@ -4,6 +4,7 @@ import type { Options } from '../../../src/model/options.ts';
 import type { ReportNode } from '../../../src/planning/report/format.ts';
 import { Problem } from '../api/problem.tsx';
 import { LivePlan } from '../plan/live-plan.tsx';
+import type { SummaryProps } from '../plan/summary.tsx';
 import { Compare } from './compare.tsx';
 import { OptionsForm } from './options-form.tsx';
 import { Search } from './search.tsx';
@@ -60,6 +61,11 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
       </div>
     );
   };
+  const makeRoom: SummaryProps['onMakeRoom'] = ({ flags }) => {
+    const { minimumSaving: _, strategy: __, savingCurve: ___, ...options } = run.options;
+    const reserve = flags.includes('rollouts') ? { rollouts: true } : 'none';
+    plan({ ...run, job: undefined, options: { ...options, makeRoom: true, reserve } });
+  };
   const reset = (): void => {
     setRuns([]);
     show(undefined);
@@ -99,6 +105,7 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
                 plan({ ...run, job: undefined, permissions: { ...run.permissions, ...options } })
         }
         actions={actions}
+        summary={{ onMakeRoom: progress ? undefined : makeRoom }}
       />
     </>
   );

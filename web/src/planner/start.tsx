@@ -3,6 +3,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import boutique from '../../../examples/boutique/snapshot.json?url';
 import cluster from '../../../examples/cluster/objects.json?url';
 import clusterPrices from '../../../examples/cluster/prices.json?url';
+import gpu from '../../../examples/gpu/dump.json?url';
 import hand from '../../../examples/hand/snapshot.json?url';
 import { DUMP_COMMAND } from '../../../src/kubernetes/warnings.ts';
 import { fetchAsset } from '../api/fetch-asset.ts';
@@ -26,6 +27,7 @@ const EXAMPLES = [
     url: cluster,
     prices: clusterPrices,
   },
+  { title: 'GPU cluster', about: 'Five GPUs are idle, but a job waits for four on one node.', url: gpu },
 ];
 
 async function loadExample({ title, url, prices }: (typeof EXAMPLES)[number]): Promise<Input> {
@@ -100,7 +102,7 @@ export function Start({ onInput }: { onInput: (input: Input) => void }): JSX.Ele
         </p>
       </div>
       <details>
-        <summary>How to take a dump</summary>
+        <summary>How to export your cluster</summary>
         <pre class="card">{DUMP_COMMAND} &gt; dump.json</pre>
       </details>
       <h2>Or try an example</h2>

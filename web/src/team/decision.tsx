@@ -7,7 +7,7 @@ import { api } from '../api/session.ts';
 import { useQuery } from '../api/use-query.ts';
 import { dateTime } from '../ui/format.ts';
 import { List } from '../ui/parts.tsx';
-import { StateBadge, WAITING } from './state.tsx';
+import { isEmpty, StateBadge, WAITING } from './state.tsx';
 import { triggersOf } from './triggers.ts';
 
 const HINTS: Partial<Record<PlanState, string>> = {
@@ -40,7 +40,7 @@ export function Decision({
 }): JSX.Element {
   const { id, state, isCurrent, claim } = plan;
   const path = { name, id };
-  const isWaiting = WAITING.includes(state);
+  const isWaiting = WAITING.includes(state) && !isEmpty(plan);
   const [reason, setReason] = useState('');
   const [error, setError] = useState<unknown>();
   const [isBusy, setBusy] = useState(false);
@@ -62,32 +62,17 @@ export function Decision({
     onChange();
   };
   return (
-    <section class="card stack" aria-label="Decision">
+    <section class="card decision" aria-label="Decision">
       <div class="row" role="status">
-        <StateBadge state={state} />
+        <StateBadge plan={plan} />
         {plan.reason && <strong>{plan.reason}</strong>}
         <span class="muted">
-          {dateTime(plan.changedAt)}. {HINTS[state]}
+          {dateTime(plan.changedAt)}. {!isEmpty(plan) && HINTS[state]}
         </span>
       </div>
-      {state === 'claimed' && claim && Date.parse(claim.until) < Date.now() && (
-        <p class="notice">The agent has stopped reporting. Check its log.</p>
-      )}
-      {triggers.data?.get(id)?.map((text) => (
-        <p key={text}>
-          <span class="muted">Requested by</span> {text}
-        </p>
-      ))}
-      {review.data && <Drift review={review.data} />}
-      <Status of={[me, triggers, review]} />
-      <Problem error={error} retry={() => setError(undefined)} />
-      {isWaiting && mayDecide === false && (
-        <p class="notice">To approve or reject, sign in with a key that has the approve scope.</p>
-      )}
       {(isWaiting || state === 'approved' || state === 'claimed') && mayDecide && (
-        <div class="row">
+        <div class="row choice">
           <input
-            class="grow"
             type="text"
             aria-label="Reason"
             placeholder="Reason (optional)"
@@ -107,6 +92,20 @@ export function Decision({
             Approve {counted(plan.best?.objective.moves ?? 0, 'moves')}
           </button>
         </div>
+      )}
+      {state === 'claimed' && claim && Date.parse(claim.until) < Date.now() && (
+        <p class="notice">The agent has stopped reporting. Check its log.</p>
+      )}
+      {triggers.data?.get(id)?.map((text) => (
+        <p key={text}>
+          <span class="muted">Requested by</span> {text}
+        </p>
+      ))}
+      {review.data && <Drift review={review.data} />}
+      <Status of={[me, triggers, review]} />
+      <Problem error={error} retry={() => setError(undefined)} />
+      {isWaiting && mayDecide === false && (
+        <p class="notice">To approve or reject, sign in with a key that has the approve scope.</p>
       )}
     </section>
   );

@@ -8,17 +8,22 @@ import {
   type Saving,
 } from '../../../sdk/typescript/src/index.ts';
 import { wholeBillOf } from '../../../src/model/bill/statement.ts';
-import { HOURS_PER_MONTH, perMonth } from '../../../src/planning/report/wording.ts';
-import { Status } from '../api/problem.tsx';
+import { HOURS_PER_MONTH, monthlyAmount } from '../../../src/planning/report/wording.ts';
+import { Problem, Status } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
 import { useQuery } from '../api/use-query.ts';
 import { type Point, StepChart } from '../ui/chart.tsx';
-import { dateTime, gapOf, number } from '../ui/format.ts';
+import { amount, dateTime, gapOf, number } from '../ui/format.ts';
 import { Card, Stat, Table } from '../ui/parts.tsx';
-import { StateBadge, WAITING } from './state.tsx';
+import { BillHistory, newestSnapshots } from './bill-history.tsx';
+import { isEmpty, StateBadge, WAITING } from './state.tsx';
 import { triggersOf } from './triggers.ts';
 
 const PAGE = 20;
+
+function perMonth(perHour: string | number, isEstimated: boolean): string {
+  return amount(monthlyAmount(String(perHour)), isEstimated);
+}
 
 async function newestPlans(name: string, count: number, state?: PlanState): Promise<DeploymentPlan[]> {
   const plans: DeploymentPlan[] = [];
@@ -31,8 +36,10 @@ async function newestPlans(name: string, count: number, state?: PlanState): Prom
 
 function Savings({
   saving: { currency, perHour, total, plans, since, steps },
+  isEstimated,
 }: {
   saving: Saving;
+  isEstimated: boolean;
 }): JSX.Element {
   const points = steps.map((step): Point => [Date.parse(step.at), Number(step.perHour) * HOURS_PER_MONTH]);
   const now = Math.max(Date.now(), ...points.map(([time]) => time));
@@ -42,8 +49,8 @@ function Savings({
       hint="From the prices in applied plans, assuming that emptied nodes were removed."
     >
       <dl class="stats saving">
-        <Stat label="Saving per month" value={perMonth(perHour)} unit={currency} />
-        <Stat label="Saved so far" value={number(Number(total))} unit={currency}>
+        <Stat label="Saving per month" value={perMonth(perHour, isEstimated)} unit={currency} />
+        <Stat label="Saved so far" value={amount(String(total), isEstimated)} unit={currency}>
           since {dateTime(since)}
         </Stat>
         <Stat label="Plans applied" value={number(plans)} />
@@ -57,7 +64,13 @@ function Savings({
   );
 }
 
-function Realized({ realized }: { realized: RealizedSaving }): JSX.Element {
+function Realized({
+  realized,
+  isEstimated,
+}: {
+  realized: RealizedSaving;
+  isEstimated: boolean;
+}): JSX.Element {
   const { currency, since, billBefore, billNow, perHour, total } = realized;
   return (
     <Card
@@ -67,12 +80,12 @@ function Realized({ realized }: { realized: RealizedSaving }): JSX.Element {
       <dl class={Number(perHour) > 0 ? 'stats saving' : 'stats'}>
         <Stat
           label="Realized per month"
-          value={perHour === undefined ? 'unknown' : perMonth(perHour)}
+          value={perHour === undefined ? 'unknown' : perMonth(perHour, isEstimated)}
           unit={currency}
         >
-          {perMonth(billBefore)} → {perMonth(billNow)}
+          {perMonth(billBefore, isEstimated)} → {perMonth(billNow, isEstimated)}
         </Stat>
-        <Stat label="Realized so far" value={number(Number(total))} unit={currency}>
+        <Stat label="Realized so far" value={amount(total, isEstimated)} unit={currency}>
           since {dateTime(since)}
         </Stat>
       </dl>
@@ -92,49 +105,68 @@ export function DeploymentPage({ name }: { name: string }): JSX.Element {
   const version = plans.map(({ id, state }) => id + state).join();
   const triggers = useQuery(() => triggersOf(name, plans), [version]);
   const savings = useQuery(() => api().getSavings({ path: { name } }), [version]);
-  const estimated = useQuery(
-    async () => (await api().getLatestSnapshot({ path: { name } })).data.assumptions?.estimatedPrices,
-    [],
-  );
-  const { waiting, history } = Object.groupBy(plans, ({ state }) =>
-    WAITING.includes(state) ? 'waiting' : 'history',
+  const snapshots = useQuery(() => newestSnapshots(name), [], 300_000);
+  const me = useQuery(() => api().getMe(), []);
+  const isEstimated = snapshots.data?.[0]?.bill?.isEstimated === true;
+  const [asked, setAsked] = useState<{ error?: unknown }>();
+  const planNow = (): void => {
+    setAsked({});
+    api()
+      .planDeployment({ path: { name } })
+      .then(
+        ({ data }) => location.assign(`#/deployments/${name}/plans/${data.id}`),
+        (error) => setAsked({ error }),
+      );
+  };
+  const { waiting, history } = Object.groupBy(plans, (plan) =>
+    WAITING.includes(plan.state) && !isEmpty(plan) ? 'waiting' : 'history',
   );
   const table = (label: string, rows: DeploymentPlan[]): JSX.Element => (
     <Table
+      isStacked
       label={label}
       initial={Infinity}
       rows={rows}
       columns={{
         Plan: ({ id, createdAt }) => <a href={`#/deployments/${name}/plans/${id}`}>{dateTime(createdAt)}</a>,
-        State: ({ state, reason }) => (
+        State: (plan) => (
           <>
-            <StateBadge state={state} /> <span class="muted">{reason}</span>
+            <StateBadge plan={plan} /> <span class="muted">{plan.reason}</span>
           </>
         ),
-        Alert: ({ id }) => triggers.data?.get(id)?.[0] ?? '–',
         'Saving per month': ({ best }) =>
-          best && `${perMonth(wholeBillOf(best).saved)} ${best.cost.currency}`,
+          best && `${perMonth(wholeBillOf(best).saved, isEstimated)} ${best.cost.currency}`,
         Gap: ({ best }) => best && gapOf(best),
         Moves: ({ best }) => best?.objective.moves,
+        Alert: ({ id }) => triggers.data?.get(id)?.[0] ?? '–',
       }}
     />
   );
   return (
     <>
-      <h1>{name}</h1>
-      <Status of={[lists, triggers, savings, estimated]} />
-      {estimated.data && (
-        <p class="notice">This deployment's prices are estimated, and so are its savings.</p>
-      )}
+      <div class="row spread">
+        <h1>{name}</h1>
+        {me.data?.data.scopes.some((scope) => scope === 'plan' || scope === 'admin') && (
+          <button type="button" class="primary" disabled={asked && !asked.error} onClick={planNow}>
+            Plan now
+          </button>
+        )}
+      </div>
+      <Status of={[lists, triggers, savings, snapshots, me]} />
+      <Problem error={asked?.error} retry={planNow} />
+      {isEstimated && <p class="notice">This deployment's prices are estimated, and so are its savings.</p>}
       {lists.data && (
         <Card title="Waiting for a decision">
           {waiting ? table('Waiting plans', waiting) : <p class="muted">No plan is waiting.</p>}
         </Card>
       )}
+      {snapshots.data && <BillHistory snapshots={snapshots.data} />}
       {savings.data?.data.items.map((saving) => (
-        <Savings key={saving.currency} saving={saving} />
+        <Savings key={saving.currency} saving={saving} isEstimated={isEstimated} />
       ))}
-      {savings.data?.data.realized && <Realized realized={savings.data.data.realized} />}
+      {savings.data?.data.realized && (
+        <Realized realized={savings.data.data.realized} isEstimated={isEstimated} />
+      )}
       {history && <Card title="History">{table('Other plans', history)}</Card>}
       {lists.data?.[0].length === count && (
         <div>

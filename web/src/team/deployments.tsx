@@ -1,10 +1,11 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { type DeploymentTotal, paginate } from '../../../sdk/typescript/src/index.ts';
+import { type Deployment, type DeploymentTotal, paginate } from '../../../sdk/typescript/src/index.ts';
 import { roughly } from '../../../src/planning/report/wording.ts';
-import { Status } from '../api/problem.tsx';
+import { Problem, Status } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
 import { useQuery } from '../api/use-query.ts';
+import { download } from '../ui/download.ts';
 import { age, dateTime, number } from '../ui/format.ts';
 import { Card, Stat, Table } from '../ui/parts.tsx';
 import { StateBadge } from './state.tsx';
@@ -21,19 +22,23 @@ function LatestPlan({ name }: { name: string }): JSX.Element {
   const [plan] = data.data.items;
   return plan ? (
     <a href={`#/deployments/${name}/plans/${plan.id}`}>
-      <StateBadge state={plan.state} />
+      <StateBadge plan={plan} />
     </a>
   ) : (
     <span class="muted">None</span>
   );
 }
 
+function marked(amount: string, isEstimated = false): string {
+  return `${isEstimated ? '≈ ' : ''}${roughly(amount)}`;
+}
+
 function Total({ total }: { total: DeploymentTotal }): JSX.Element {
-  const { currency, deployments, planned, unpricedNodes } = total;
+  const { currency, deployments, planned, unpricedNodes, isEstimated } = total;
   const monthly = (label: string, amount: string | undefined, note: string): JSX.Element => (
     <Stat
       label={label}
-      value={amount === undefined ? 'Unknown' : roughly(amount)}
+      value={amount === undefined ? 'Unknown' : marked(amount, isEstimated)}
       unit={amount === undefined ? '' : currency}
     >
       {note}
@@ -47,7 +52,7 @@ function Total({ total }: { total: DeploymentTotal }): JSX.Element {
           total.monthlyBill,
           unpricedNodes > 0 ? `Nodes without a price: ${unpricedNodes}` : '',
         )}
-        {monthly('Possible saving', total.possibleMonthlySaving, `Planned: ${planned} of ${deployments}`)}
+        {monthly('Planned saving', total.possibleMonthlySaving, `Planned: ${planned} of ${deployments}`)}
         {monthly('Realized saving', total.realizedMonthlySaving, '')}
         <Stat label="Waiting approvals" value={number(total.waitingApprovals)} />
       </dl>
@@ -55,8 +60,22 @@ function Total({ total }: { total: DeploymentTotal }): JSX.Element {
   );
 }
 
-function money(amount: string | undefined, currency = ''): string {
-  return amount === undefined ? '–' : `${roughly(amount)} ${currency}`;
+const AMOUNTS = {
+  'Bill per month': 'monthlyBill',
+  'Planned saving': 'possibleMonthlySaving',
+  'Realized saving': 'realizedMonthlySaving',
+} as const;
+
+/** One cell function for each column of money. */
+function byAmount<Cell>(
+  cell: (amount: string | undefined, overview: Deployment['overview']) => Cell,
+): Record<string, (row: Deployment) => Cell> {
+  return Object.fromEntries(
+    Object.entries(AMOUNTS).map(([title, field]) => [
+      title,
+      ({ overview }: Deployment) => cell(overview?.[field], overview),
+    ]),
+  );
 }
 
 export function Deployments(): JSX.Element {
@@ -67,10 +86,26 @@ export function Deployments(): JSX.Element {
     return answer;
   };
   const list = useQuery(() => Array.fromAsync(paginate(page)), [], POLL_MS);
+  const [csvError, setCsvError] = useState<unknown>();
+  const saveCsv = (): void => {
+    setCsvError(undefined);
+    import('./fleet-csv.ts').then(
+      ({ fleetCsv }) => download('deployments.csv', fleetCsv(list.data ?? [])),
+      setCsvError,
+    );
+  };
   return (
     <>
-      <h1>Deployments</h1>
+      <div class="row spread">
+        <h1>Deployments</h1>
+        {!!list.data?.length && (
+          <button type="button" onClick={saveCsv}>
+            Download CSV
+          </button>
+        )}
+      </div>
       <Status of={[list]} />
+      <Problem error={csvError} retry={saveCsv} />
       {totals.map((total) => (
         <Total key={total.currency} total={total} />
       ))}
@@ -83,25 +118,38 @@ export function Deployments(): JSX.Element {
         </Card>
       )}
       {!!list.data?.length && (
-        <div class="card">
+        <div class="card stack">
           <Table
             label="Deployments"
             initial={50}
+            isStacked
             rows={list.data}
+            sortBy={{
+              Name: ({ name }) => name,
+              ...byAmount((amount) => (amount === undefined ? undefined : Number(amount))),
+              Nodes: ({ snapshot }) => snapshot.nodes,
+              Pods: ({ snapshot }) => snapshot.replicas,
+              Waiting: ({ overview }) => overview?.waitingApprovals,
+              'Age of data': ({ overview }) => overview?.ageSeconds,
+            }}
             columns={{
               Name: ({ name }) => <a href={`#/deployments/${name}`}>{name}</a>,
               'Latest plan': ({ name }) => <LatestPlan key={name} name={name} />,
+              ...byAmount((amount, overview) =>
+                amount === undefined ? '–' : `${marked(amount, overview?.isEstimated)} ${overview?.currency}`,
+              ),
               Nodes: ({ snapshot }) => number(snapshot.nodes),
               Pods: ({ snapshot }) => number(snapshot.replicas),
-              'Bill per month': ({ overview }) => money(overview?.monthlyBill, overview?.currency),
-              'Possible saving': ({ overview }) => money(overview?.possibleMonthlySaving, overview?.currency),
-              'Realized saving': ({ overview }) => money(overview?.realizedMonthlySaving, overview?.currency),
               Waiting: ({ overview }) => number(overview?.waitingApprovals ?? 0),
               'Age of data': ({ snapshot, overview }) => (
                 <span title={dateTime(snapshot.confirmedAt)}>{overview && age(overview.ageSeconds)}</span>
               ),
             }}
           />
+          <p class="muted">
+            {totals.some(({ isEstimated }) => isEstimated) && '≈ marks estimated prices. '}
+            The planned saving is that of the latest plan, whose page shows what else could be saved.
+          </p>
         </div>
       )}
     </>

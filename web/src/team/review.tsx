@@ -30,17 +30,19 @@ export function Review({ name, id }: { name: string; id: string }): JSX.Element 
       <Status of={[current, report]} />
       {record && !report.data && (
         <p class="card" role="status">
-          <StateBadge state={record.state} /> {record.reason}
+          <StateBadge plan={record} /> {record.reason}
         </p>
       )}
       {record && report.data && (
-        <LivePlan
-          report={report.data}
-          job={record.job}
-          request={async () => (await api().getJobInput({ path: { id: record.job } })).data}
-        >
+        <>
           <Decision name={name} plan={record} onChange={current.retry} />
-        </LivePlan>
+          <LivePlan
+            report={report.data}
+            job={record.job}
+            request={async () => (await api().getJobInput({ path: { id: record.job } })).data}
+            summary={{ hidesNext: true }}
+          />
+        </>
       )}
     </>
   );

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
-import type { PlanState } from '../../../sdk/typescript/src/index.ts';
+import type { DeploymentPlan, PlanState } from '../../../sdk/typescript/src/index.ts';
+import { wholeBillOf } from '../../../src/model/bill/statement.ts';
 
 const STATES: Record<PlanState, [label: string, tone: string]> = {
   planning: ['Planning', ''],
@@ -14,7 +15,14 @@ const STATES: Record<PlanState, [label: string, tone: string]> = {
 
 export const WAITING: readonly PlanState[] = ['proposed', 'lapsed'];
 
-export function StateBadge({ state }: { state: PlanState }): JSX.Element {
-  const [label, tone] = STATES[state];
+type Solved = Pick<DeploymentPlan, 'state' | 'best'>;
+
+/** A proposed plan that moves no pod and saves nothing needs no decision. */
+export function isEmpty({ state, best }: Solved): boolean {
+  return state === 'proposed' && best?.objective.moves === 0 && Number(wholeBillOf(best).saved) === 0;
+}
+
+export function StateBadge({ plan }: { plan: Solved }): JSX.Element {
+  const [label, tone] = isEmpty(plan) ? ['Nothing to do', ''] : STATES[plan.state];
   return <span class={`badge ${tone}`}>{label}</span>;
 }

@@ -9,6 +9,7 @@ interface Props {
   /** The first series is the result; a second one is its bound. */
   series: Point[][];
   formatX: (x: number) => string;
+  fromZero?: boolean;
 }
 
 const [TOP, BOTTOM, LEFT] = [10, 180, 60];
@@ -26,7 +27,7 @@ function ticks(low: number, high: number): number[] {
 }
 
 /** Steps, because a value holds until the next point. */
-export function StepChart({ label, series, formatX }: Props): JSX.Element {
+export function StepChart({ label, series, formatX, fromZero }: Props): JSX.Element {
   const svg = useRef<SVGSVGElement>(null);
   const [width, setWidth] = useState(300);
   useLayoutEffect(() => {
@@ -36,7 +37,7 @@ export function StepChart({ label, series, formatX }: Props): JSX.Element {
   }, []);
   const [xs, ys] = [0, 1].map((axis) => series.flat().map((point) => point[axis]));
   const [start, end] = [Math.min(...xs), Math.max(...xs)];
-  const levels = ticks(Math.min(...ys), Math.max(...ys));
+  const levels = ticks(fromZero ? 0 : Math.min(...ys), Math.max(...ys));
   const x = (value: number): number => LEFT + ((value - start) / (end - start || 1)) * (width - LEFT - 8);
   const y = (value: number): number =>
     BOTTOM - ((value - levels[0]) / (levels[levels.length - 1] - levels[0])) * (BOTTOM - TOP);
@@ -48,7 +49,7 @@ export function StepChart({ label, series, formatX }: Props): JSX.Element {
         <g key={level}>
           <path class="grid" d={`M${LEFT} ${y(level)}H${width}`} />
           <text x={LEFT - 8} y={y(level) + 4} text-anchor="end">
-            {number(level)}
+            {Math.abs(level) < 1e6 ? number(level) : `${number(level / 1e6)} M`}
           </text>
         </g>
       ))}

@@ -1,7 +1,12 @@
 import type { Plan } from '../../../src/model/plan.ts';
-import { percent } from '../../../src/planning/report/wording.ts';
+import { formatAmount, percent, roughly } from '../../../src/planning/report/wording.ts';
 
 export const number = new Intl.NumberFormat('en-US', { maximumFractionDigits: 2 }).format;
+
+/** Cents would make an estimate look exact. */
+export function amount(money: string, isEstimated = false): string {
+  return isEstimated ? roughly(money) : formatAmount(money);
+}
 
 export function dateTime(time: string | number): string {
   return new Date(time).toLocaleString('en-US', {

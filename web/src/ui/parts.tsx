@@ -68,8 +68,8 @@ function useFirst<T>(items: readonly T[], initial: number): [T[], ComponentChild
   return [items.slice(0, count), more];
 }
 
-export function List({ items }: { items: readonly string[] }): JSX.Element {
-  const [shown, more] = useFirst(items, 5);
+export function List({ items, initial = 5 }: { items: readonly string[]; initial?: number }): JSX.Element {
+  const [shown, more] = useFirst(items, initial);
   return (
     <div>
       <ul>
@@ -87,19 +87,59 @@ interface TableProps<T> {
   rows: readonly T[];
   columns: Record<string, (row: T) => ComponentChildren>;
   initial?: number;
+  /** On a phone, each row is a block, so that no figure is cut off. */
+  isStacked?: boolean;
+  /** By title: what a column sorts by. A row without a value comes last. */
+  sortBy?: Record<string, (row: T) => string | number | undefined>;
 }
 
-export function Table<T>({ label, rows, columns, initial = 10 }: TableProps<T>): JSX.Element {
-  const [shown, more] = useFirst(rows, initial);
+const { compare } = new Intl.Collator('en', { numeric: true });
+
+export function Table<T>({
+  label,
+  rows,
+  columns,
+  initial = 10,
+  isStacked,
+  sortBy = {},
+}: TableProps<T>): JSX.Element {
+  const [sort, setSort] = useState<{ title: string; isAscending: boolean }>();
+  const sorted = !sort
+    ? rows
+    : rows.toSorted((first, second) => {
+        const [a, b] = [first, second].map(sortBy[sort.title]);
+        if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
+        const order = typeof a === 'string' ? compare(a, String(b)) : a - Number(b);
+        return sort.isAscending ? order : -order;
+      });
+  // Names start with A, and figures with the largest.
+  const sortOn = (title: string): void =>
+    setSort({
+      title,
+      isAscending: sort?.title === title ? !sort.isAscending : typeof sortBy[title](rows[0]) === 'string',
+    });
+  const [shown, more] = useFirst(sorted, initial);
   return (
     <div>
       <Scroller label={label}>
-        <table>
+        <table class={isStacked ? 'stacked' : undefined}>
           <thead>
             <tr>
               {Object.keys(columns).map((title) => (
-                <th key={title} scope="col">
-                  {title}
+                <th
+                  key={title}
+                  scope="col"
+                  aria-sort={
+                    sort?.title === title ? (sort.isAscending ? 'ascending' : 'descending') : undefined
+                  }
+                >
+                  {title in sortBy ? (
+                    <button type="button" class="link" onClick={() => sortOn(title)}>
+                      {title}
+                    </button>
+                  ) : (
+                    title
+                  )}
                 </th>
               ))}
             </tr>
@@ -108,7 +148,9 @@ export function Table<T>({ label, rows, columns, initial = 10 }: TableProps<T>):
             {shown.map((row, i) => (
               <tr key={i}>
                 {Object.entries(columns).map(([title, cell]) => (
-                  <td key={title}>{cell(row)}</td>
+                  <td key={title} data-title={title}>
+                    {cell(row)}
+                  </td>
                 ))}
               </tr>
             ))}
