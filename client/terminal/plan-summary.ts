@@ -4,8 +4,10 @@ import { isItemized } from '../../src/model/bill/statement.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
 import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
+import { LEFT_TO_KARPENTER } from '../../src/planning/report/left-to-karpenter.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { reserveCostText, resilienceText } from '../../src/planning/report/resilience.ts';
+import { isSetback } from '../../src/planning/report/risks.ts';
 import { gpuText, roomOfferText } from '../../src/planning/report/room.ts';
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
@@ -54,7 +56,13 @@ export function planSummary(report: Report, width: number, isWide = true): strin
   const unpriced = nodes.filter(({ pricePerHour }) => pricePerHour === undefined).map(({ name }) => name);
   const controlPlane = nodes.filter(({ isControlPlane }) => isControlPlane).length;
   const requested = requestedText(report);
-  const unprotected = report.warnings.filter(isProtectionWarning);
+  // The other risks and warnings have lines of their own, or go to standard error.
+  const cautions = [
+    ...(report.risks ?? []).filter(({ code }) => ['empty-dir', 'downtime', 'arm', 'spot'].includes(code)),
+    ...report.warnings.filter(
+      (each) => isProtectionWarning(each) || isSetback(each) || each.code === LEFT_TO_KARPENTER,
+    ),
+  ];
   const head = render(
     [
       [
@@ -71,7 +79,7 @@ export function planSummary(report: Report, width: number, isWide = true): strin
       ['Moves', plan.slots.length > 0 && disruption(plan)],
       ['GPUs', gpuText(cluster)],
       ...pendingLines(plan, ALL).map((text, i): Line => [i === 0 ? 'Pending' : '', text]),
-      ...unprotected.map(({ message }): Line => ['Caution', message]),
+      ...cautions.map(({ message }): Line => ['Caution', message]),
       ['Room', !plan.options.makeRoom && resilienceText(report.resilience, ALL)],
       ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
       ['Status', status(plan)],

@@ -48,6 +48,10 @@ const LACKS = {
   minReadySeconds: 'must wait for a load balancer: externalTrafficPolicy is Local',
 };
 
+export function isSetback({ code }: ReportWarning): boolean {
+  return SETBACKS.has(code);
+}
+
 function movesOf({ slots }: Plan): Move[] {
   return slots.flatMap(({ moves }) => moves);
 }
@@ -161,7 +165,7 @@ export function risksOf(
         return [code, names.length > 0 && worded(someOf(names, NAMES))];
       }),
     ]),
-    ...from('input', entriesOf(relevant.filter((one) => !isGrave(one) && !SETBACKS.has(one.code)))),
+    ...from('input', entriesOf(relevant.filter((one) => !isGrave(one) && !isSetback(one)))),
   ];
 }
 

@@ -89,6 +89,8 @@ test('data loss and downtime come before what only makes the cluster tighter', a
   const dump = file(list(big, small, statefulSet('db', ['big'], scratch)));
   const { risks = [] } = await report(dump, '--allow-recreate', '--unpin', 'empty-dir');
   expect(risks.map(({ code }) => code)).toEqual(['empty-dir', 'downtime', 'less-room']);
+  const { text } = await restow('plan', dump, '--allow-recreate', '--unpin', 'empty-dir', '-o', 'wide');
+  expect(text).toContain(`Caution ${risks[0].message} Caution ${risks[1].message}`);
 });
 
 test('only warnings with the same meaning are joined', () => {
