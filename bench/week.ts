@@ -13,7 +13,7 @@ const { values } = readFlags(process.argv.slice(2), {
   nodes: { type: 'string', default: '15:25,17:0,20:10,24:25,30:0,40:10' },
   days: { type: 'string', default: '2' },
   seed: { type: 'string', default: '63000' },
-  sides: { type: 'string', default: 'karpenter,restow' },
+  sides: { type: 'string', default: 'karpenter,at-once' },
   set: { type: 'string' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/week') },
   plot: { type: 'string' },

@@ -1,10 +1,8 @@
 import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { countReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { guidedConsolidateAfter } from '../../test/cluster/agent/guide.ts';
 import { allowDisruption, startKarpenter } from '../../test/cluster/karpenter.ts';
 import { startCluster, WITHOUT_POLICIES } from '../../test/cluster/start.ts';
 import { TYPES } from '../karpenter/clusters.ts';
@@ -15,7 +13,7 @@ import { Meter, type Totals } from './meter.ts';
 import { karpenterTool, restowTool, SPEED, type Tool } from './tools.ts';
 
 /**
- * `restow` is the guide's installation, in which Karpenter's consolidation waits. With `at-once` it does not wait, and
+ * `at-once` is the guide's installation. With `restow`, Karpenter's consolidation waits for 30 minutes, and
  * with `when-empty` it removes only empty nodes.
  */
 export const SIDES = ['karpenter', 'restow', 'at-once', 'when-empty'] as const;
@@ -64,7 +62,7 @@ export async function play(
     await addAutoscalers(api, start);
     const meter = new Meter(SPEED);
     for (const each of start.workloads) meter.expect(each.name, countReplicas(each));
-    const waitMs = side === 'restow' ? (parseDuration(guidedConsolidateAfter()) ?? 0) / SPEED : 0;
+    const waitMs = side === 'restow' ? (30 * 60_000) / SPEED : 0;
     const karpenter = karpenterTool(api, metricsUrl, meter, waitMs);
     const tool = side === 'karpenter' ? karpenter : await restowTool(cluster, meter, karpenter, settings);
     await meet();

@@ -23,6 +23,8 @@ const CONFIRM_MS = 3_600_000;
 
 /** Cycles for which a due plan waits for an autoscaler. In a large cluster, some node is always changing. */
 const MAX_DEFERRALS = 6;
+/** An autoscaler drains a node in about this time, and soon begins with the next. */
+const DEFERRAL_MS = 60_000;
 
 /** One step of a loop. @returns milliseconds until the next */
 type Step = () => Promise<number>;
@@ -117,7 +119,7 @@ export class Agent {
       if (due === undefined) this.#deferrals = 0;
       else if (isAutomatic) return this.#start(due, view, cycle, planning);
       else await this.#request(due);
-      return planning.interval;
+      return cycle.delay;
     };
   }
 
@@ -132,7 +134,7 @@ export class Agent {
       this.#deferrals++ < MAX_DEFERRALS && (await nodesChanging(this.#kube, seen.collected.all('Node')));
     if (changing) {
       await cycle.status.set(changing);
-      return interval;
+      return Math.min(interval, DEFERRAL_MS);
     }
     this.#deferrals = 0;
     // After a refusal, the next cycle plans around its cause.

@@ -26,7 +26,8 @@ export async function viewCluster(
   // In report mode the agent has no permission to look at the gate.
   const impossible =
     mode === 'report' ? await unsupportedIn(kube, state) : await unsupportedHere(kube, state, policy.adopt);
-  const removable = withRemover(state.snapshot, state.collected.all('Node'), runPolicy.emptied);
+  const facts = { nodeGroups: state.nodeGroups, pods: state.collected.all('Pod') };
+  const removable = withRemover(state.snapshot, state.collected.all('Node'), runPolicy.emptied, facts);
   return { seen: state, snapshot: withPolicy(removable, policy, impossible), unsupported: impossible };
 }
 

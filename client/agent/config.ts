@@ -80,6 +80,9 @@ export const Config = z.strictObject({
     healthQuery: z.string().min(1).optional(),
     surplusFor: DurationText.optional(),
     cooldown: DurationText.optional(),
+    cooldownOverride: MinimumSaving.shape.plan,
+    jobWait: DurationText.optional(),
+    removalTimeout: DurationText.optional(),
     minimumSaving: MinimumSaving.shape.plan,
     nodesPerSlot: Budgets.shape.nodesPerSlot,
     reserve: Options.shape.reserve,
@@ -94,6 +97,10 @@ export interface Planning {
   readonly interval: number;
   readonly surplusFor: number;
   readonly cooldown: number;
+  /** The saving from which a plan may move workloads during their cooldown: an amount, or a share of the bill. */
+  readonly cooldownOverride?: string | number | undefined;
+  /** How long a node may be cordoned so that its Jobs can end. */
+  readonly jobWait?: number;
   /** Whether plans may use new instance types. */
   readonly catalog: boolean;
   readonly spot?: boolean | undefined;
@@ -130,9 +137,19 @@ export const DEFAULT_POLICY = {
   interval: '5m',
   surplusFor: '10m',
   cooldown: '1h',
+  jobWait: '20m',
   minimumSaving: '1%',
   maxUnreadyNodes: '20%',
   workLimit: 5_000_000,
+} as const;
+
+/**
+ * Beside an autoscaler, the agent must go first, and a node that it removes too early is soon replaced. A run also
+ * suspends the autoscaler, so it leaves the wait for Jobs and rollouts to later cycles.
+ */
+const BESIDE_AUTOSCALER = {
+  policy: { surplusFor: '2m' },
+  terms: { timeouts: { drain: 30_000 } },
 } as const;
 
 /** @throws Failure that names all errors, each with its place */
@@ -169,12 +186,16 @@ export function agentConfig(file: string): AgentConfig {
     ...oneOffConflicts(config.planning),
   ];
   if (conflicts.length > 0) throw new Failure(conflicts.map((line) => `${file}: ${line}`).join('\n'), 2);
+  const beside = mode === 'automatic' && emptied ? BESIDE_AUTOSCALER : undefined;
   const {
     windows,
     soak,
     interval,
     surplusFor,
     cooldown,
+    cooldownOverride,
+    jobWait,
+    removalTimeout,
     minimumSaving,
     nodesPerSlot: __,
     reserve: ___,
@@ -184,6 +205,7 @@ export function agentConfig(file: string): AgentConfig {
     ...limits
   } = {
     ...DEFAULT_POLICY,
+    ...beside?.policy,
     ...config.policy,
   };
   const { window, ...usage } = config.usage ?? {};
@@ -208,6 +230,8 @@ export function agentConfig(file: string): AgentConfig {
       interval: milliseconds(interval),
       surplusFor: milliseconds(surplusFor),
       cooldown: milliseconds(cooldown),
+      cooldownOverride,
+      jobWait: milliseconds(jobWait),
       catalog,
       spot,
       arm,
@@ -218,6 +242,8 @@ export function agentConfig(file: string): AgentConfig {
       ...(soak !== undefined && { soak: milliseconds(soak) }),
       ...(open && { open }),
       ...(emptied && { emptied }),
+      ...beside?.terms,
+      ...(removalTimeout !== undefined && { removalTimeout: milliseconds(removalTimeout) }),
     },
     ...(warnings.length > 0 && { warnings }),
   };

@@ -2,12 +2,13 @@ import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { billOf as billOfPlan } from '../../src/model/bill/statement.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
+import { resolveMinimumSaving } from '../../src/model/options/minimum-saving.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { totalReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import { type Decision, decide, withoutRecentMoves } from '../../src/planning/damping.ts';
+import { type Damping, type Decision, decide, withoutRecentMoves } from '../../src/planning/damping.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import { billToday } from '../../src/planning/report/bill-today.ts';
 import { leftToKarpenter } from '../../src/planning/report/left-to-karpenter.ts';
@@ -15,6 +16,8 @@ import { createReport } from '../../src/planning/report/report.ts';
 import { purposeOf, someOf } from '../../src/planning/report/wording.ts';
 import { type Solved, withPermissions } from '../../src/planning/solve-request.ts';
 import type { Kube } from '../cluster/kube.ts';
+import type { ClusterState } from '../cluster/source.ts';
+import { isEmptied, isTerminating } from '../execute/nodes/emptied-label.ts';
 import { PoolBudgets } from '../execute/nodes/pool-budgets.ts';
 import { embedded } from '../planner/embedded.ts';
 import { around } from './back-off.ts';
@@ -22,7 +25,8 @@ import { blockedNodes, withinBudgets, withoutNodes } from './budgets.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { AgentConfig, Planning } from './config.ts';
 import { explainIdle, NOTHING_TO_SAVE } from './explain-idle.ts';
-import { holdOf, windowHold } from './holds.ts';
+import { holdOf, removalHold, windowHold } from './holds.ts';
+import { closeNodes, recentJobs } from './jobs.ts';
 import { type Entries, Ledger } from './ledger.ts';
 import { withCounts, withPeakReserve } from './peaks.ts';
 import { type Figures, figuresOf, publish } from './published.ts';
@@ -57,6 +61,7 @@ export class PlanningCycle {
   readonly #plans = new Map<string, Plan>();
   #report: { digest: string; next: number; figures: NonNullable<Figures['report']> } | undefined;
   #said = new Set<string>();
+  #waitEnds: number | undefined;
 
   /** @param reports whether to make reports, and to explain a cycle without surplus nodes */
   constructor(
@@ -80,6 +85,11 @@ export class PlanningCycle {
     return this.#report?.figures.monthlySaving;
   }
 
+  /** Milliseconds until the next cycle, which comes early if the wait for surplus nodes ends. */
+  get delay(): number {
+    return Math.max(0, Math.min(this.#planning.interval, (this.#waitEnds ?? Infinity) - Date.now()));
+  }
+
   /** @param at when the cluster was read */
   async run(view: ClusterView, at: number, signal: AbortSignal): Promise<DuePlan | undefined> {
     const { mode = 'approve', policy } = this.#config;
@@ -95,6 +105,7 @@ export class PlanningCycle {
       policy.movesPerDay ?? (mode === 'automatic' ? defaultMovesPerDay(snapshot) : undefined);
     const movesLeft = (movesPerDay ?? Infinity) - movesToday;
     const { surplus, due, reason } = await this.#decide(request, view, history, movesLeft, at, signal);
+    this.#waitEnds = reason.code === 'SurplusWait' ? reason.until : undefined;
     const bill = billOf(snapshot);
     const bills = await this.#ledger.observe(bill, surplus, at, peaks);
     const floor =
@@ -130,8 +141,8 @@ export class PlanningCycle {
     now: number,
     signal: AbortSignal,
   ): Promise<Decided> {
-    const { mode = 'approve', terms: runPolicy } = this.#config;
-    const { surplusFor, cooldown } = this.#planning;
+    const { mode = 'approve' } = this.#config;
+    const { surplusFor, jobWait = 0 } = this.#planning;
     if (mode === 'report') return { reason: { code: 'ReportMode', detail: 'the agent only reports' } };
     const hold = await holdOf(this.#kube, this.#config, seen.collected.all('Node'));
     if (hold !== undefined) return { reason: hold };
@@ -143,18 +154,12 @@ export class PlanningCycle {
       };
     const isAutomatic = mode === 'automatic';
     const acting = isAutomatic ? 'Running' : 'AwaitingApproval';
-    // A service's plan never removes nodes that were empty already.
-    const damping = {
-      surplusFor,
-      cooldown,
-      movesLeft,
-      removesIdle: isAutomatic && runPolicy.emptied !== undefined,
-    };
+    const isOpen = !isAutomatic || windowHold(this.#config) === undefined;
+    const damping = { ...this.#damping(seen, request, isOpen, now), movesLeft };
     const cached = (each: PlanRequest) => this.#cached(each, signal);
     const budgets = await PoolBudgets.read(this.#kube, seen.collected.all('Node'));
     const blocked = blockedNodes(request.snapshot, budgets);
     const allowed = withoutNodes(around(request, backOffs), [...blocked.keys()]);
-    const isOpen = !isAutomatic || windowHold(this.#config) === undefined;
     const room =
       this.#config.policy.makeRoom &&
       isOpen &&
@@ -169,7 +174,9 @@ export class PlanningCycle {
         due: await withinBudgets(room.due, budgets, cached),
         reason: { code: acting, detail: room.detail },
       };
-    const { surplus, due } = await decide(allowed, damping, history, now, cached);
+    const removal = removalHold(this.#config, seen.collected.all('Node'));
+    if (removal) return { reason: removal };
+    const { surplus, due, closing } = await decide(allowed, damping, history, now, cached);
     if (surplus === undefined) {
       const idle = {
         request,
@@ -186,6 +193,10 @@ export class PlanningCycle {
     // An approved plan waits for its window by itself.
     const window = isAutomatic ? windowHold(this.#config) : undefined;
     if (window) return { surplus, reason: { ...window, detail: `${detail}, but ${window.detail}` } };
+    if (closing) {
+      const reason = await closeNodes(this.#kube, closing, seen, allowed, { budgets, until: now + jobWait });
+      return { surplus, reason };
+    }
     if (due)
       return withRise({
         surplus,
@@ -199,6 +210,32 @@ export class PlanningCycle {
         detail: `${detail} if nothing needs the room meanwhile`,
         until: surplus.since + surplusFor,
       },
+    };
+  }
+
+  /** @param isOpen whether a run may start now */
+  #damping(
+    seen: ClusterState,
+    { snapshot }: PlanRequest,
+    isOpen: boolean,
+    now: number,
+  ): Omit<Damping, 'movesLeft'> {
+    const { surplusFor, cooldown, cooldownOverride, jobWait = 0 } = this.#planning;
+    const { emptied } = this.#config.terms;
+    // A service's plan never removes nodes that were empty already.
+    const removesIdle = this.#config.mode === 'automatic' && emptied !== undefined;
+    // Karpenter may have consolidation off, so the agent tries again to delete its nodes.
+    const leaving = seen.collected
+      .all('Node')
+      .filter((node) => isTerminating(node) || (emptied === 'cluster-autoscaler' && isEmptied(node)));
+    const least = resolveMinimumSaving(snapshot, { plan: cooldownOverride }, [])?.plan ?? 0;
+    return {
+      surplusFor,
+      cooldown,
+      ...(cooldownOverride !== undefined && { cooldownOverride: Number(least) }),
+      removesIdle,
+      leaving: leaving.map(({ metadata }) => metadata?.name ?? ''),
+      ending: removesIdle && isOpen && jobWait > 0 ? recentJobs(seen, now - jobWait) : [],
     };
   }
 

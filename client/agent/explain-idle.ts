@@ -41,7 +41,13 @@ export async function explainIdle(idle: Idle, solve: Solve): Promise<Reason> {
     workLimit: Math.min(request.options.workLimit ?? Infinity, WORK_LIMIT),
   };
   const freely = async (changed: Partial<PlanRequest>, removesIdle = damping.removesIdle) => {
-    const free = { surplusFor: 0, cooldown: 0, movesLeft: Infinity, removesIdle };
+    const free = {
+      surplusFor: 0,
+      cooldown: 0,
+      movesLeft: Infinity,
+      removesIdle,
+      leaving: damping.leaving ?? [],
+    };
     const { surplus, due } = await decide({ snapshot, options, ...changed }, free, {}, now, solve);
     return due && { plan: due.plan, nodes: someOf(surplus?.nodes ?? []) };
   };

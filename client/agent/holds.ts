@@ -1,7 +1,7 @@
 /** The conditions under which the agent begins neither a run nor a slot. */
 
 import type { Node } from 'kubernetes-types/core/v1';
-import { LEAVING_TAINTS } from '../../src/kubernetes/pins/annotations.ts';
+import { LEAVING_TAINTS, UNTIL } from '../../src/kubernetes/pins/annotations.ts';
 import { someOf } from '../../src/planning/report/wording.ts';
 import { healthFailure } from '../between/health.ts';
 import { nextOpening, parseWindow, type Window } from '../between/window.ts';
@@ -9,6 +9,7 @@ import { ApiError } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { currentObjects } from '../cluster/watch-cache.ts';
 import type { RunContext } from '../execute/context.ts';
+import { isEmptied, isTerminating } from '../execute/nodes/emptied-label.ts';
 import { awaitBudgets } from '../execute/nodes/pool-budgets.ts';
 import { poolsOf, shield } from '../execute/nodes/shield.ts';
 import { type AgentConfig, DEFAULT_POLICY } from './config.ts';
@@ -69,6 +70,19 @@ export async function nodesChanging(kube: Kube, planned: readonly Node[]): Promi
   const names = [...namesOf(current).symmetricDifference(namesOf(planned)).union(namesOf(leaving))];
   if (names.length === 0) return undefined;
   return { code: 'NodesChanging', detail: `an autoscaler is adding or removing ${someOf(names)}` };
+}
+
+/**
+ * Whether emptied nodes still wait for the Cluster Autoscaler. Packing the others again could cause a scale-up, and
+ * each one postpones all removals.
+ */
+export function removalHold({ mode, terms }: AgentConfig, nodes: readonly Node[]): Reason | undefined {
+  if (mode !== 'automatic' || terms.emptied !== 'cluster-autoscaler') return undefined;
+  const names = nodes
+    .filter((node) => isEmptied(node) && !isTerminating(node) && node.metadata?.annotations?.[UNTIL])
+    .map(({ metadata }) => metadata?.name ?? '');
+  if (names.length === 0) return undefined;
+  return { code: 'AwaitingRemoval', detail: `the Cluster Autoscaler has yet to remove ${someOf(names)}` };
 }
 
 export function windowHold({ terms: { windows = [] } }: AgentConfig): Reason | undefined {

@@ -29,6 +29,8 @@ export interface Order {
   readonly reason?: string | undefined;
   /** Set if a hold has ended the run, which is no fault of the plan. */
   readonly hold?: ReasonCode | undefined;
+  /** Set if a change in load has kept the run from its goal, which is no fault of the plan either. */
+  readonly isFromLoad?: boolean | undefined;
   readonly culprits?: readonly Culprit[] | undefined;
 }
 
@@ -92,7 +94,7 @@ export class Ledger {
     result: Result,
     reason?: string,
     moves?: number,
-    cause?: Pick<Order, 'hold' | 'culprits'>,
+    cause?: Pick<Order, 'hold' | 'isFromLoad' | 'culprits'>,
   ): Promise<void> {
     return this.#write(({ order, ...entries }) => ({
       ...entries,
@@ -140,7 +142,8 @@ export class Ledger {
       const at = Date.now();
       const known = result === 'applied' ? withSuccess(backOffs, Object.keys(order?.places ?? {})) : backOffs;
       const named = culprits ?? order?.culprits ?? [];
-      const isUnexplained = result !== 'applied' && named.length === 0 && order?.hold === undefined;
+      const isUnexplained =
+        result !== 'applied' && named.length === 0 && order?.hold === undefined && !order?.isFromLoad;
       const failures = isUnexplained ? [{ why: reason ?? result }] : named;
       return { ...entries, last: { at, result, reason }, backOffs: withFailures(known, failures, at) };
     });

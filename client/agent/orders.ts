@@ -86,12 +86,12 @@ export class Orders {
         if (hold !== undefined) await pause(context.journal, hold);
         const moves = await this.#coolDown(context.journal.runSpec);
         const { culprits } = context.journal.progress;
-        // The service books the whole promised saving for an applied plan, so a shortfall is a failure.
-        await endRun(context, (shortfall) =>
-          this.#ledger.settle(order.run, shortfall === undefined ? 'applied' : 'failed', shortfall, moves, {
-            culprits,
-          }),
-        );
+        await endRun(context, (shortfall, isFromLoad) => {
+          // A service books the whole promised saving for an applied plan, so for it every shortfall is a failure.
+          const isApplied = shortfall === undefined || (isFromLoad && order.claim === 0 && !culprits?.length);
+          const cause = { culprits, isFromLoad };
+          return this.#ledger.settle(order.run, isApplied ? 'applied' : 'failed', shortfall, moves, cause);
+        });
       });
     if (order.result === undefined && (await journal.isPauseRequested())) {
       await this.#renew(order, 'paused by a user in the cluster');

@@ -14,6 +14,8 @@ export const REMEDIES = {
   DisruptionBudget: "raise the NodePool's spec.disruption.budgets",
   BackOff: 'remove the cause of the failure',
   SurplusWait: 'shorten policy.surplusFor',
+  JobsEnding: 'shorten policy.jobWait',
+  AwaitingRemoval: "shorten the Cluster Autoscaler's scale-down-unneeded-time",
   Culprit: 'remove the cause of the failure',
   Cooldown: 'shorten policy.cooldown',
   MovesPerDay: 'raise policy.movesPerDay',

@@ -79,8 +79,8 @@ export function reportMetrics(figures: Figures, now: number): Metric[] {
 export async function statusMetrics(kube: Kube): Promise<Metric[]> {
   const status = await agentStatus(kube);
   if (status === undefined) return [];
-  const { reason, backOffs, cordoned } = status;
-  const pending = cordoned.length > 0 ? (await starvedPods(kube)).size : 0;
+  const { reason, backOffs, cordoned, closing = [], outstayed = [] } = status;
+  const pending = cordoned.length + closing.length > 0 ? (await starvedPods(kube)).size : 0;
   return [
     gauge('agent_reason', 'Why the agent acts or waits, as a label.', [{ reason: reason.code }, 1]),
     gauge(
@@ -91,6 +91,10 @@ export async function statusMetrics(kube: Kube): Promise<Metric[]> {
       ),
     ),
     gauge('cordoned_nodes', 'Number of empty nodes that the agent has left cordoned.', [{}, cordoned.length]),
+    gauge('outstayed_nodes', 'Number of emptied nodes that were reopened because nothing removed them.', [
+      {},
+      outstayed.length,
+    ]),
     gauge('pending_pods_beside_cordons', 'Number of unschedulable pods while the agent has cordoned nodes.', [
       {},
       pending,

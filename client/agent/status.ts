@@ -1,6 +1,7 @@
 /** The agent's account of itself. It is stored in the cluster, so that every replica and `restow status` can give it. */
 
 import { hostname } from 'node:os';
+import type { Node } from 'kubernetes-types/core/v1';
 import { counted } from '../../src/model/values/counted.ts';
 import { someOf } from '../../src/planning/report/wording.ts';
 import { durationText } from '../between/duration-text.ts';
@@ -8,7 +9,8 @@ import { throwUnless } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { microTime } from '../execute/journal/lease-object.ts';
 import { NAMESPACE } from '../execute/names.ts';
-import { emptiedNodes } from '../execute/nodes/emptied.ts';
+import { labelledNodes } from '../execute/nodes/emptied.ts';
+import { hasOutstayed, isClosing, isEmptied, isTerminating } from '../execute/nodes/emptied-label.ts';
 import type { BackOff } from './back-off.ts';
 import type { AgentConfig, Mode } from './config.ts';
 import { type LastPlan, Ledger } from './ledger.ts';
@@ -30,6 +32,10 @@ export interface AgentStatus extends Stored {
   readonly backOffs: readonly BackOff[];
   /** The nodes that the agent has left cordoned. */
   readonly cordoned: readonly string[];
+  /** The nodes that are cordoned until their Jobs end. */
+  readonly closing?: readonly string[];
+  /** The nodes that were reopened because nothing removed them. */
+  readonly outstayed?: readonly string[];
 }
 
 /** Publishes the agent's reason. A new one is also logged, and recorded as an Event. */
@@ -89,14 +95,19 @@ export async function agentStatus(kube: Kube): Promise<AgentStatus | undefined> 
   if (!status) return undefined;
   const stored: Stored = JSON.parse(status);
   const { last, backOffs = [] } = await new Ledger(kube).history();
+  const nodes = ((await labelledNodes(kube).catch(throwUnless(403))) ?? []).filter(
+    (node) => !isTerminating(node),
+  );
+  const named = (test: (node: Node) => boolean) =>
+    nodes.filter(test).map(({ metadata }) => metadata?.name ?? '');
   return {
     ...stored,
     remedy: REMEDIES[stored.reason.code],
     last,
     backOffs: backOffs.filter(({ until }) => until > Date.now()),
-    cordoned: ((await emptiedNodes(kube).catch(throwUnless(403))) ?? []).map(
-      ({ metadata }) => metadata?.name ?? '',
-    ),
+    cordoned: named(isEmptied),
+    closing: named(isClosing),
+    outstayed: named((node) => hasOutstayed(node)),
   };
 }
 
@@ -104,10 +115,11 @@ export async function agentStatus(kube: Kube): Promise<AgentStatus | undefined> 
 const OVERDUE_MS = 10 * 60_000;
 
 export function statusText(
-  { mode, at, interval, reason, remedy, last, backOffs, cordoned }: AgentStatus,
+  { mode, at, interval, reason, remedy, last, backOffs, cordoned, closing = [], outstayed = [] }: AgentStatus,
   now: number,
 ): string {
-  const next = `plans again in ${durationText(at + interval - now)}`;
+  const due = Math.min(at + interval, (reason.code === 'SurplusWait' && reason.until) || Infinity);
+  const next = `plans again in ${durationText(due - now)}`;
   const end = reason.until === undefined ? '' : `; the wait ends in ${durationText(reason.until - now)}`;
   const isOverdue = now - at > interval + OVERDUE_MS;
   const lines = [
@@ -125,6 +137,8 @@ export function statusText(
         `Backing off: ${kind === 'plan' ? 'all plans' : `${kind} ${name}`} for ${durationText(until - now)}, after ${counted(failures, 'failures')}: ${why}`,
     ),
     cordoned.length > 0 && `Empty, cordoned and billed: ${someOf(cordoned)}`,
+    closing.length > 0 && `Cordoned until their Jobs end: ${someOf(closing)}`,
+    outstayed.length > 0 && `Not removed in time, so reopened and kept for now: ${someOf(outstayed)}`,
   ];
   return `${lines.filter(Boolean).join('\n')}\n`;
 }

@@ -21,6 +21,8 @@ export interface RunPolicy {
   readonly healthQuery?: { readonly prometheus: string; readonly query: string };
   /** The remover of emptied nodes at the end of the run. With `none`, the default, they are only listed. */
   readonly emptied?: (typeof REMOVERS)[number] | { readonly command: string };
+  /** Milliseconds after which a node is reopened that an autoscaler has not removed. */
+  readonly removalTimeout?: number;
   /** The provisioner of the plan's new nodes. */
   readonly open?: 'karpenter' | { readonly command: string };
   /** Whether the run waits for `kubectl restow commit` before it ends. */

@@ -88,7 +88,7 @@ export interface ClusterState extends ClusterSnapshot {
   readonly options?: Options;
   /** @deprecated The prices and settings of the conversion. Only `seen` and `read` set it. */
   readonly given?: GivenPrices;
-  /** @deprecated A dump's NodePools and autoscaler status. Only `seen` sets it. */
+  /** NodePools and Cluster Autoscaler's status: of a dump from `seen`, and of a cluster from `prepareLive`. */
   readonly nodeGroups?: readonly JsonRecord[];
 }
 
@@ -188,7 +188,7 @@ export async function prepareLive(
   const cluster = prepareCluster(objects, { ...settings, notices, isLive: true }, errors);
   if (errors.total > 0)
     throw new Failure(objectErrorText('the cluster', inDocumentOrder({ objects }, '', [errors])), 2);
-  return { ...cluster, collected };
+  return { ...cluster, collected, nodeGroups: more.filter(describesNodeGroups) };
 }
 
 /** The objects of kinds that a cluster may lack. */

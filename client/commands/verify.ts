@@ -1,4 +1,5 @@
 import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, sayCluster, seen } from '../cluster/source.ts';
+import { hasOutstayed } from '../execute/nodes/emptied-label.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';
 import { flagHelp, readFlags } from '../terminal/flags.ts';
@@ -25,12 +26,17 @@ ${OUTPUT_HELP}`,
     const { values, positionals } = readFlags(argv, FLAGS);
     const format = formatOf(values);
     const plan = planFrom(onePlan(positionals));
-    const { snapshot, title } = await seen(withConfiguredPrices(values), assumedBy(plan));
+    const { snapshot, title, collected } = await seen(withConfiguredPrices(values), assumedBy(plan));
     if (title) sayCluster({ title }, terminal);
     const { currency = 'USD' } = snapshot;
     if (currency !== plan.cost.currency)
       throw new Failure(`the plan is in ${plan.cost.currency}, and the prices are in ${currency}`, 2);
-    const answer = compare(plan, snapshot);
+    const outstayed = collected.all('Node').filter((node) => hasOutstayed(node));
+    const answer = compare(
+      plan,
+      snapshot,
+      outstayed.map(({ metadata }) => metadata?.name ?? ''),
+    );
     terminal.out(format(answer, () => verificationTable(answer)));
     return answer.outcome === 'achieved' ? 0 : 1;
   },

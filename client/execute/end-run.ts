@@ -16,12 +16,12 @@ import { nodeEvents, recordEvents } from './status/events.ts';
  * Ends a run after its last slot: waits for `commit` if asked to, removes emptied nodes, and reports the
  * saving. It can be repeated after a crash.
  * @param record called while the journal still exists, with a description of what the run has not achieved, if
- * anything
+ * anything, and whether a change in load explains that
  * @throws Paused when a command for a node fails
  */
 export async function endRun(
   context: RunContext,
-  record?: (shortfall: string | undefined) => Promise<void>,
+  record?: (shortfall: string | undefined, isFromLoad: boolean) => Promise<void>,
 ): Promise<void> {
   const { kube, journal, say } = context;
   const { slots, deferred = [], terms: runPolicy = {} } = journal.runSpec;
@@ -43,6 +43,7 @@ export async function endRun(
     given: removed,
     left: leftCordoned,
     kept,
+    needed,
   } = await removeNodes(context, [...approval.drain, ...idleNodes(approval, runPolicy)]);
   const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
   const occupied = [...podsByNode].flatMap(([node, pods]) =>
@@ -51,23 +52,22 @@ export async function endRun(
   const saving = savingText(
     approval,
     plannedNames([...kept.keys(), ...occupied, ...unused], journal.progress),
-    'achieved',
+    await verbFor(context, [...removed, ...leftCordoned]),
   );
   const reasons = [...kept].map(([node, why]) => `${node} stays: ${skipped[node] ?? why}`);
   const unapplied = approval.drain.length === 0 ? movesOf(deferred).length : 0;
   if (unapplied > 0) reasons.push(`${counted(unapplied, 'moves')} could not be applied`);
   const { waiting } = room;
   if (waiting > 0) reasons.push(`${counted(waiting, 'pending pods')} did not start`);
-  const isIncomplete =
-    missesGoal(approval, waiting, unapplied) ||
-    unused.length > 0 ||
-    approval.drain.some((node) => kept.has(node));
+  const isMissed = missesGoal(approval, waiting, unapplied);
+  const isIncomplete = isMissed || unused.length > 0 || approval.drain.some((node) => kept.has(node));
+  const isFromLoad = !isMissed && approval.drain.every((node) => !kept.has(node) || needed.has(node));
   const shortfall = isIncomplete
     ? [...(approval.room?.isGoal ? [] : [saving]), ...reasons].join('; ').slice(0, 2000)
     : undefined;
   if (shortfall !== journal.progress.shortfall || Object.keys(skipped).length > 0)
     await journal.write({ shortfall, skipped: {} });
-  await record?.(shortfall);
+  await record?.(shortfall, isFromLoad);
   await finish(context, [...removed, ...leftCordoned, ...unused]);
   await recordEvents(context, nodeEvents(removed, 'GivenBack', 'removing this empty node'));
   for (const line of reasons) say(line);
@@ -76,10 +76,18 @@ export async function endRun(
   );
   if (!approval.room?.isGoal) say(saving);
   if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
-  const whoRemoves =
-    runPolicy.emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
   if (leftCordoned.length > 0)
-    say(`Empty and cordoned, and billed until ${whoRemoves} them: ${leftCordoned.join(', ')}`);
+    say(`Empty and cordoned, and billed until ${whoRemoves(runPolicy)} them: ${leftCordoned.join(', ')}`);
+}
+
+function whoRemoves({ emptied }: RunPolicy): string {
+  return emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
+}
+
+/** A saving is achieved only when the emptied nodes are gone. */
+async function verbFor({ kube }: RunContext, emptied: readonly string[]): Promise<'achieved' | 'expected'> {
+  const nodes = await listAll(kube, 'Node');
+  return nodes.some(({ metadata }) => emptied.includes(metadata?.name ?? '')) ? 'expected' : 'achieved';
 }
 
 /** Rollouts often overtake the moves that make room. The agent then plans again at once, instead of backing off. */

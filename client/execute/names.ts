@@ -9,7 +9,7 @@ export const POLICY = 'restow-gate';
 export const SHIELDED = 'restow.dev/shielded-by';
 /** Node taint: the successor of an evicted pod should start elsewhere. */
 export const STEERING = 'restow.dev/steering';
-/** Node label: the agent has emptied the node, and may uncordon it for Pending pods. */
+/** Node label: Restow has cordoned the node outside a run, and may uncordon it. `nodes/emptied-label.ts` has its values. */
 export const EMPTIED = 'restow.dev/emptied';
 /** Node taint, for a minute at most: the node's room is for the pending pods that a run has given the toleration. */
 export const ROOM = 'restow.dev/room';

@@ -64,6 +64,13 @@ spec:
           annotations:
             summary: Pods are unschedulable while Restow keeps empty nodes cordoned
             description: "Restow reopens a node for a pod that fits there. List the nodes with `kubectl get nodes -l restow.dev/emptied`."
+        - alert: RestowNodesNotRemoved
+          expr: max(restow_outstayed_nodes) > 0
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: The autoscaler did not remove nodes that Restow emptied
+            description: "List them with `kubectl get nodes -l restow.dev/emptied=outstayed`, and check the autoscaler's log."
         - alert: RestowReserveLost
           # Some workloads never have room, such as one that is tied to a node, so only an increase counts.
           expr: max by (part) (restow_reserve_shortfalls) > min by (part) (min_over_time(restow_reserve_shortfalls[7d]))

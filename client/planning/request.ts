@@ -61,9 +61,12 @@ export async function readRequest(
 }
 
 /** A file may lack the finalizers and provider IDs that show who owns a node. */
-function withinRemover({ snapshot, collected, origin }: ClusterState, emptied: string | undefined): Snapshot {
+function withinRemover(
+  { snapshot, collected, origin, nodeGroups }: ClusterState,
+  emptied: string | undefined,
+): Snapshot {
   if (emptied === undefined) return snapshot;
   const remover = oneOf('emptied', emptied, ['karpenter', 'cluster-autoscaler'] as const);
   if (origin !== 'cluster') throw new UsageError('--emptied needs a live cluster. For a file, use --keep');
-  return withRemover(snapshot, collected.all('Node'), remover);
+  return withRemover(snapshot, collected.all('Node'), remover, { nodeGroups, pods: collected.all('Pod') });
 }

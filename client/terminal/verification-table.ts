@@ -39,9 +39,11 @@ export function verificationTable({
   if (withoutPrice.length > 0) lines.push(`No price  ${withoutPrice.join(', ')}`);
   if (added.length > 0)
     lines.push(`New       ${counted(added.length, 'nodes')} added since the plan: ${added.join(', ')}`);
-  const nodes = emptied.map(({ node, state, replicas }) => [
+  const nodes = emptied.map(({ node, state, replicas, hasOutstayed }) => [
     node,
-    STATES[state] + (replicas > 0 ? ` by ${counted(replicas, 'replicas')}` : ''),
+    STATES[state] +
+      (replicas > 0 ? ` by ${counted(replicas, 'replicas')}` : '') +
+      (hasOutstayed ? '; reopened, because the autoscaler did not remove it' : ''),
   ]);
   return `${[
     ...lines,

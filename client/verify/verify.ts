@@ -56,10 +56,12 @@ export interface EmptiedNode {
   readonly state: 'gone' | 'empty' | 'in-use';
   /** The replicas on it now. */
   readonly replicas: number;
+  /** Set if it was reopened because its autoscaler did not remove it in time. */
+  readonly hasOutstayed?: true;
 }
 
 /** Compares an applied plan with the current cluster. @param snapshot priced from the same source as the plan */
-export function verify(plan: Plan, snapshot: Snapshot): Verification {
+export function verify(plan: Plan, snapshot: Snapshot, outstayed: readonly string[] = []): Verification {
   const running = replicasByNode(snapshot);
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
   const emptied = [
@@ -67,7 +69,8 @@ export function verify(plan: Plan, snapshot: Snapshot): Verification {
   ].sort(byName);
   const states = emptied.map((node): EmptiedNode => {
     const replicas = running.get(node) ?? 0;
-    return { node, state: replicas > 0 ? 'in-use' : existing.has(node) ? 'empty' : 'gone', replicas };
+    const state = replicas > 0 ? 'in-use' : existing.has(node) ? 'empty' : 'gone';
+    return { node, state, replicas, ...(outstayed.includes(node) && { hasOutstayed: true }) };
   });
   const cost = costNow(plan, snapshot);
   const bill = billNow(plan, snapshot);

@@ -1,29 +1,39 @@
 /** Decides when continuous consolidation acts, so that it does not chase noise. */
 import { billOf } from '../model/bill/statement.ts';
-import type { Plan } from '../model/plan.ts';
+import { formatMoney, money } from '../model/decimal.ts';
 import type { PlanRequest } from '../model/read-question.ts';
-import { occupiedNodes, totalReplicas } from '../model/replicas/placement.ts';
+import { byName, occupiedNodes, totalReplicas } from '../model/replicas/placement.ts';
+import { replicasOf } from '../model/replicas/replicas.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
-import { workloadKey } from '../model/snapshot.ts';
+import { type Workload, workloadKey } from '../model/snapshot.ts';
 import { ownerKey } from './rebind.ts';
 import { type Solve, type Solved, solveWithinLimits } from './solve-request.ts';
 
-/** Nodes that every plan since a time could remove. Times are milliseconds since 1970, and durations milliseconds. */
+/** The spare capacity that every plan since a time has found. Times are milliseconds since 1970, and durations milliseconds. */
 export interface Surplus {
+  /** The nodes that the latest plan removes. */
   readonly nodes: readonly string[];
+  /** The least hourly saving of those plans. Earlier releases did not store it. */
+  readonly saving?: number;
   readonly since: number;
   /** Whether the wait has started again for a better plan. */
   readonly isRenewed?: true;
 }
 
 export interface Damping {
-  /** How long nodes must have been surplus. */
+  /** How long capacity must have been spare. */
   readonly surplusFor: number;
   /** How long a workload stays in place after a move. */
   readonly cooldown: number;
+  /** The hourly saving from which a plan may move workloads during their cooldown. */
+  readonly cooldownOverride?: number | undefined;
   readonly movesLeft: number;
   /** Whether nodes that are already empty are removed. */
   readonly removesIdle: boolean;
+  /** Nodes that already wait for their removal. */
+  readonly leaving?: readonly string[];
+  /** Workloads that cannot move but are expected to end soon, such as Jobs. */
+  readonly ending?: readonly string[];
 }
 
 export interface History {
@@ -37,52 +47,122 @@ export interface Decision {
   readonly surplus?: Surplus;
   /** The plan to apply now. Its request keeps every node that is not surplus. */
   readonly due?: Solved;
+  /** Surplus nodes to cordon, so that their ending workloads are the last. */
+  readonly closing?: readonly string[];
 }
 
 /**
- * The share of the best saving that the surplus nodes must still give. Otherwise the wait starts again, because a poor
- * plan would restart pods and then hold them in their cooldown. That happens whenever an autoscaler has removed some of
- * the nodes, but only once for a better plan, so that recurring dips cannot put off a saving for ever.
+ * A plan that gives less than this share of the best saving would restart pods for little, and then hold them in their
+ * cooldown. The agent waits for the better plan instead.
  */
-const WORTH_FOLLOWING = { afterRemoval: 0.75, otherwise: 0.5 };
+const WORTH_APPLYING = 0.5;
+
+interface Found extends Solved {
+  readonly nodes: readonly string[];
+  readonly saving: number;
+}
 
 /**
- * Plans one cycle. Equivalent nodes take turns in successive plans, so the first plan's nodes are followed: later plans may only choose
- * among them, and those that become needed drop out.
+ * Plans one cycle. The wait proves an amount of spare capacity, because under churn the best nodes to remove change
+ * with every plan. Nodes are chosen when the wait is over, up to that amount.
  */
 export async function decide(
   request: PlanRequest,
   damping: Damping,
-  { surplus, movedAt = {} }: History,
+  history: History,
   now: number,
   solve: Solve,
 ): Promise<Decision> {
-  const allowed = withoutRecentMoves(request, damping, { movedAt }, now);
-  const removedBy = (plan: Plan) => removedNodes(allowed, plan, damping.removesIdle);
-  let solved = await solveWithinLimits(allowed, solve);
-  if (removedBy(solved.plan).length === 0) return {};
-  let wait: Omit<Surplus, 'nodes'> = { since: now };
-  if (surplus !== undefined) {
-    const isFollowed = removedBy(solved.plan).every((name) => surplus.nodes.includes(name));
-    const followed = isFollowed
-      ? solved
-      : await solveWithinLimits(keepingAllBut(allowed, surplus.nodes), solve);
-    const existing = new Set(request.snapshot.nodes.map(({ name }) => name));
-    const isShort = (share: number) => savingOf(followed) < share * savingOf(solved);
-    const isOvertaken =
-      surplus.nodes.some((name) => !existing.has(name)) && isShort(WORTH_FOLLOWING.afterRemoval);
-    if (removedBy(followed.plan).length > 0 && !isOvertaken) {
-      if (!surplus.isRenewed && isShort(WORTH_FOLLOWING.otherwise)) wait = { since: now, isRenewed: true };
-      else [solved, wait] = [followed, surplus];
-    }
+  const search = async (each: PlanRequest) => savingOf(await solveWithinLimits(each, solve), damping);
+  const best = async (each: PlanRequest): Promise<Found> => {
+    const { cooldownOverride } = damping;
+    const free = cooldownOverride !== undefined && (await search(withoutRecentMoves(each, damping, {}, now)));
+    if (free && (free.saving >= cooldownOverride || free.nodes.length === 0)) return free;
+    return search(withoutRecentMoves(each, damping, history, now));
+  };
+  const hoped = await best(withEndingMovable(request, damping.ending));
+  if (hoped.nodes.length === 0) return {};
+  const surplus = { ...waitFor(hoped.saving, history.surplus, now), nodes: hoped.nodes };
+  if (now - surplus.since < damping.surplusFor) return { surplus };
+  const found = damping.ending?.length ? await best(request) : hoped;
+  if (found.saving < WORTH_APPLYING * surplus.saving) {
+    const closing = hostsOf(request, damping.ending).filter((name) => hoped.nodes.includes(name));
+    if (closing.length > 0) return { surplus, closing };
   }
-  const nodes = removedBy(solved.plan);
-  const due = { plan: solved.plan, request: keepingAllBut(solved.request, nodes) };
-  return { surplus: { ...wait, nodes }, ...(now - wait.since >= damping.surplusFor && { due }) };
+  const proven = withinSaving(found, surplus.saving);
+  const limited = proven.length < found.nodes.length && (await search(keepingAllBut(found.request, proven)));
+  const { plan, nodes, request: asked } = limited || found;
+  if (nodes.length === 0) return { surplus: { nodes: hoped.nodes, saving: hoped.saving, since: now } };
+  return { surplus: { ...surplus, nodes }, due: { plan, request: keepingAllBut(asked, nodes) } };
 }
 
-function savingOf({ plan }: Solved): number {
-  return Number(billOf(plan).saved);
+/** The wait starts again for a much better plan, but only once, so that recurring dips cannot put off a saving for ever. */
+function waitFor(
+  saving: number,
+  earlier: Surplus | undefined,
+  now: number,
+): Omit<Surplus, 'nodes'> & { saving: number } {
+  if (earlier === undefined) return { saving, since: now };
+  const least = Math.min(saving, earlier.saving ?? saving);
+  return least < WORTH_APPLYING * saving && !earlier.isRenewed
+    ? { saving, since: now, isRenewed: true }
+    : { ...earlier, saving: least };
+}
+
+/** A plan's saving leaves out the nodes that were already empty, so their prices are added. */
+function savingOf({ request, plan }: Solved, { removesIdle, leaving = [] }: Damping): Found {
+  const { snapshot } = request;
+  const occupied = occupiedNodes(snapshot);
+  const unused = new Set(nodesToRemove(plan)).difference(new Set(leaving));
+  const removed = snapshot.nodes.filter(
+    ({ name }) => unused.has(name) && (removesIdle || occupied.has(name)),
+  );
+  const saving = removed
+    .filter(({ name }) => !occupied.has(name))
+    .reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), money(billOf(plan).saved));
+  return {
+    request,
+    plan,
+    nodes: removed.map(({ name }) => name).sort(byName),
+    saving: Number(formatMoney(saving)),
+  };
+}
+
+/** The plan's nodes, without those whose price the saving has only just come to include. */
+function withinSaving({ request, nodes, saving }: Found, proven: number): string[] {
+  const prices = new Map(
+    request.snapshot.nodes.map(({ name, pricePerHour = 0 }) => [name, money(pricePerHour)]),
+  );
+  let excess = money(saving.toFixed(9)) - money(proven.toFixed(9));
+  return nodes.filter((name) => {
+    const price = prices.get(name) ?? 0n;
+    if (price === 0n || price > excess) return true;
+    excess -= price;
+    return false;
+  });
+}
+
+/** An ending workload needs room too, because another usually follows it. */
+function withEndingMovable({ snapshot, options }: PlanRequest, ending: readonly string[] = []): PlanRequest {
+  const workloads = snapshot.workloads.map((workload): Workload => {
+    if (!ending.includes(workloadKey(workload))) return workload;
+    const { movable: _, movableReason: __, mode: ___, restarts: ____, ...free } = workload;
+    return {
+      ...free,
+      replicas: replicasOf(workload).map(({ name, node }) => ({ name, node })),
+      rescheduled: false,
+    };
+  });
+  return { snapshot: { ...snapshot, workloads }, options };
+}
+
+function hostsOf({ snapshot }: PlanRequest, workloads: readonly string[] = []): string[] {
+  return [
+    ...occupiedNodes({
+      ...snapshot,
+      workloads: snapshot.workloads.filter((each) => workloads.includes(workloadKey(each))),
+    }),
+  ];
 }
 
 /** The request within the cooldown and the moves that are left. */
@@ -107,9 +187,4 @@ function keepingAllBut({ snapshot, options }: PlanRequest, nodes: readonly strin
     snapshot,
     options: { ...options, keep: { nodes: [...new Set([...(options.keep?.nodes ?? []), ...others])] } },
   };
-}
-
-function removedNodes({ snapshot }: PlanRequest, plan: Plan, removesIdle: boolean): string[] {
-  const candidates = removesIdle ? new Set(snapshot.nodes.map(({ name }) => name)) : occupiedNodes(snapshot);
-  return nodesToRemove(plan).filter((name) => candidates.has(name));
 }

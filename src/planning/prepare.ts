@@ -97,7 +97,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...(pools.length > 0 && { pools }),
     ...(protectedNodes.length > 0 && { protectedNodes }),
     ...(unsupported.length > 0 && { unsupported }),
-    ...defaultReserve(groups, nodes),
+    ...defaultReserve(groups, nodes, cluster.snapshot),
     ...roomDefaults(cluster.snapshot),
     ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
   };

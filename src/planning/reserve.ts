@@ -3,23 +3,62 @@
  * HPA.
  */
 import { type JsonRecord, recordAt } from '../input/record.ts';
+import { ATTACHMENTS } from '../kubernetes/groups/allocatable.ts';
 import { isInGroup } from '../kubernetes/groups/minimums.ts';
-import { NODE_POOL } from '../kubernetes/groups/templates.ts';
-import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import { groupOfNode, NODE_POOL } from '../kubernetes/groups/templates.ts';
+import { type ClusterNode, locationOf } from '../kubernetes/nodes/node.ts';
 import type { Defaults } from '../model/cluster-facts.ts';
-import type { Workload } from '../model/snapshot.ts';
+import { parseQuantity } from '../model/quantity.ts';
+import { countsOf } from '../model/replicas/placement.ts';
+import { mismatchOf, requiredTerms } from '../model/scheduling/node-selection.ts';
+import type { Snapshot, Workload } from '../model/snapshot.ts';
 import { controllerOf, type ObjectIndex } from './object-index.ts';
 
 /** Rollouts and node loss are reserved wherever no autoscaler adds a node for Pending pods. */
 export function defaultReserve(
   groups: readonly JsonRecord[],
   nodes: readonly ClusterNode[],
+  snapshot?: Snapshot,
 ): Pick<Defaults, 'reserve'> {
   const grows = isAutoscaled(groups);
-  const fixed = nodes.filter((node) => !grows(node)).map(({ name }) => name);
-  if (fixed.length === 0) return {};
-  const scope = fixed.length < nodes.length && { nodes: fixed.sort() };
-  return { reserve: { rollouts: true, nodeLoss: true, ...scope } };
+  const { fixed = [], growing } = Object.groupBy(nodes, (node) => (grows(node) ? 'growing' : 'fixed'));
+  const bound = growing && snapshot && hostsOfBoundPods(snapshot, fixed, growing);
+  // A plan may move such pods within their group, so the reserve covers all of its nodes.
+  const covered = new Set(fixed.filter(({ name }) => bound?.has(name) ?? true).map(groupOfNode));
+  const names = fixed.filter((node) => covered.has(groupOfNode(node))).map(({ name }) => name);
+  if (names.length === 0) return {};
+  return { reserve: { rollouts: true, nodeLoss: true, ...(growing && { nodes: names.sort() }) } };
+}
+
+/** The fixed nodes with a pod that no new node of an autoscaled group could take. */
+function hostsOfBoundPods(
+  { workloads }: Snapshot,
+  fixed: readonly ClusterNode[],
+  growing: readonly ClusterNode[],
+): Set<string> {
+  const byName = new Map(fixed.map((node) => [node.name, node]));
+  return new Set(
+    workloads.flatMap((workload) => {
+      const hosts = [...countsOf(workload).keys()].flatMap((name) => byName.get(name) ?? []);
+      if (hosts.length === 0 || (workload.rescheduled ?? workload.movable) === false) return [];
+      const { nodeSelector = {}, tolerations = [], requests } = workload;
+      const filter = {
+        nodeSelector: Object.entries(nodeSelector),
+        terms: requiredTerms(workload),
+        tolerations,
+      };
+      const amounts = Object.entries(requests).filter(([resource]) => !resource.startsWith(ATTACHMENTS));
+      const takes = (node: ClusterNode): boolean =>
+        !mismatchOf(filter, node) &&
+        amounts.every(
+          ([resource, amount]) => (parseQuantity(amount) ?? 0n) <= (node.allocatable.get(resource) ?? 0n),
+        );
+      // Volumes and spread constraints may tie a pod to its zone.
+      return hosts
+        .filter((host) => !growing.some((node) => locationOf(node) === locationOf(host) && takes(node)))
+        .map(({ name }) => name);
+    }),
+  );
 }
 
 /** A group that cannot be matched to Cluster Autoscaler's status counts as fixed, which is the safe side. */

@@ -9,7 +9,10 @@ export const PATTERNS: Record<string, RegExp> = {
   interval: DURATION,
   surplusFor: DURATION,
   cooldown: DURATION,
+  jobWait: DURATION,
+  removalTimeout: DURATION,
   maxUnreadyNodes: /^[0-9]+%$/,
+  cooldownOverride: /^[-+0-9.eE]+%?$/,
   minimumSaving: /^[-+0-9.eE]+%?$/,
 };
 

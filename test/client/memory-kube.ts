@@ -114,6 +114,7 @@ export class MemoryKube {
 
   async create(path: string, body: Stored): Promise<unknown> {
     if (path.endsWith('accessreviews')) return { status: { allowed: false } };
+    if (path.endsWith('/eviction?dryRun=All')) return body;
     if (path.endsWith('/eviction')) return this.delete(path.replace(/\/eviction$/, ''));
     const { plural, namespace, query } = this.#route('POST', path);
     if (query.has('dryRun')) return body;

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { verificationTable } from '../../client/terminal/verification-table.ts';
 import { verify } from '../../client/verify/verify.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
@@ -79,4 +80,11 @@ test('a price that is not known is not zero, unless it was not known to the plan
     outcome: 'achieved',
     cost: { now: '1', withoutPrice: [] },
   });
+});
+
+test('names a node that its autoscaler did not remove', () => {
+  const there = { nodes: [node(kept, '1'), node(emptied, '1')], workloads: [web({ [kept]: 2 })] };
+  expect(verificationTable(verify(plan, there, [emptied]))).toMatch(
+    /Outcome +missed[\s\S]*reopened, because the autoscaler/,
+  );
 });

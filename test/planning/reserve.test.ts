@@ -69,6 +69,19 @@ test.each([
   expect(reserveUnder(other)).toEqual({ rollouts: true, nodeLoss: true });
 });
 
+test.each([
+  ['an autoscaled group can take', {}, undefined],
+  ['selects it', { nodeSelector: { 'eks.amazonaws.com/nodegroup': 'fixed' } }, ['f1', 'f2']],
+  ['is too large for the others', { containers }, ['f1', 'f2']],
+])('the reserve of a fixed group with a pod that %s', (_, spec, expected) => {
+  const dump = list(
+    ['f1', 'f2'].map((name) => node(name, {}, { labels: { 'eks.amazonaws.com/nodegroup': 'fixed' } })),
+    node('scaled', { cpu: '2' }, { labels: { 'karpenter.sh/nodepool': 'main' } }),
+    deployment('api', ['f1'], { spec }),
+  );
+  expect(prepared(dump).snapshot.defaults?.reserve?.nodes).toEqual(expected);
+});
+
 const rolling = (rollingUpdate: object) => ({ deployment: { spec: { strategy: { rollingUpdate } } } });
 
 test.each([

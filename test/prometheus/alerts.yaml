@@ -53,6 +53,7 @@ tests:
   - interval: 1m
     input_series:
       - { series: restow_pending_pods_beside_cordons, values: "0 3 0 3x20" }
+      - { series: restow_outstayed_nodes, values: "0 1x20" }
       - { series: 'restow_reserve_shortfalls{part="rollouts"}', values: "0x9 4x200" }
       - { series: 'restow_reserve_shortfalls{part="nodeLoss"}', values: "1x200" }
       - { series: 'restow_agent_reason{reason="Window"}', values: "1x29 stale" }
@@ -67,6 +68,13 @@ tests:
             exp_annotations:
               summary: Pods are unschedulable while Restow keeps empty nodes cordoned
               description: "Restow reopens a node for a pod that fits there. List the nodes with `kubectl get nodes -l restow.dev/emptied`."
+      - eval_time: 8m
+        alertname: RestowNodesNotRemoved
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The autoscaler did not remove nodes that Restow emptied
+              description: "List them with `kubectl get nodes -l restow.dev/emptied=outstayed`, and check the autoscaler's log."
       - { eval_time: 69m, alertname: RestowReserveLost, exp_alerts: [] }
       - eval_time: 70m
         alertname: RestowReserveLost

@@ -44,6 +44,15 @@ export function obstacleFor(pod: Pod, node: Node, others: readonly Pod[]): Obsta
   };
 }
 
+/** The larger of the shares of a node's CPU and memory that these pods request. */
+export function utilizationOf(node: Node, pods: readonly Pod[]): number {
+  const { allocatable } = nodeOf(node);
+  const used = pods.flatMap(podsOf).reduce((sum, { requests }) => plus(sum, requests), NO_AMOUNTS);
+  return Math.max(
+    ...['cpu', 'memory'].map((each) => Number(used.get(each) ?? 0) / Number(allocatable.get(each)) || 0),
+  );
+}
+
 /** Labels that a pod gets only at adoption or at binding. */
 const LATE_LABEL = /pod-template-hash$|^topology\.kubernetes\.io\//;
 

@@ -1,62 +1,73 @@
-/** The nodes that the agent leaves cordoned carry a label, by which it and the sweeper reopen them for Pending pods. */
+/** Labels the nodes that stay cordoned outside a run, and reopens them. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
+import { UNTIL } from '../../../src/kubernetes/pins/annotations.ts';
 import { throwUnless, throwUnlessDenied, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
 import { listAll, listPath, objectPath } from '../../cluster/resources.ts';
 import { EMPTIED } from '../names.ts';
 import { getNode } from '../observe/nodes.ts';
 import { moveOf, podsWithoutNode } from '../observe/pods.ts';
+import {
+  hasOutstayed,
+  isEmptied,
+  isOurCordon,
+  isOverdue,
+  isTerminating,
+  labelPatch,
+  stateOf,
+} from './emptied-label.ts';
 import { isStarved, pendingPodsReason } from './retention.ts';
 
-const LABEL_PATH = `/metadata/labels/${EMPTIED.replace('/', '~1')}`;
 const INTERVAL_MS = 3_000;
 /** The scheduler retries a pod within 10 seconds. A pod that is still Pending after this needs another node. */
 const RETRY_MS = 15_000;
 
-/** @returns the nodes whose label admission refuses */
-export async function markEmptied(kube: Kube, names: readonly string[]): Promise<string[]> {
+/** How long plans keep a node that has outstayed its time. */
+const KEPT_MS = 6 * 3_600_000;
+
+/**
+ * @param until when the nodes are reopened if they still exist; never if absent
+ * @returns the nodes whose label admission refuses
+ */
+export async function markEmptied(kube: Kube, names: readonly string[], until?: number): Promise<string[]> {
   const refused: string[] = [];
   for (const name of names) {
-    const labels = (await getNode(kube, name))?.metadata?.labels;
-    const add = labels
-      ? { path: LABEL_PATH, value: 'true' }
-      : { path: '/metadata/labels', value: { [EMPTIED]: 'true' } };
-    const patched = kube.patch(objectPath('Node', '', name), [{ op: 'add', ...add }]).catch(throwUnless(404));
+    const node = (await getNode(kube, name)) ?? {};
+    // A later run must not prolong the wait.
+    const isWaiting = stateOf(node) === 'true' && node.metadata?.annotations?.[UNTIL] !== undefined;
+    if (isWaiting) continue;
+    const patch = labelPatch(node, 'true', until);
+    const patched = kube.patch(objectPath('Node', '', name), patch).catch(throwUnless(404));
     if (await patched.then(() => false, throwUnlessDenied)) refused.push(name);
   }
   return refused;
 }
 
+/** Cordons a schedulable node until a time, so that its Jobs can end. @returns false if it has changed or admission refuses */
+export async function closeNode(kube: Kube, name: string, until: number): Promise<boolean> {
+  const node = await getNode(kube, name);
+  if (node === undefined || node.spec?.unschedulable || isTerminating(node)) return false;
+  const patch = [setCordon(true), ...labelPatch(node, 'closing', until)];
+  return patchUnchanged(kube, node, patch).then(Boolean, (error) => !throwUnlessDenied(error));
+}
+
+function setCordon(value: boolean): PatchOperation {
+  return { op: 'add', path: '/spec/unschedulable', value };
+}
+
 /** Keeps a node closed while a command shuts it down. */
-export async function unmarkEmptied(kube: Kube, { metadata }: Node): Promise<void> {
-  if (metadata?.labels?.[EMPTIED] === undefined) return;
+export async function unmarkEmptied(kube: Kube, node: Node): Promise<void> {
+  if (stateOf(node) === undefined) return;
   await kube
-    .patch(objectPath('Node', '', metadata.name ?? ''), [{ op: 'remove', path: LABEL_PATH }])
+    .patch(objectPath('Node', '', node.metadata?.name ?? ''), labelPatch(node, undefined))
     .catch(throwUnlessOutdated);
 }
 
-async function labelledNodes(kube: Kube): Promise<Node[]> {
+export async function labelledNodes(kube: Kube): Promise<Node[]> {
   return (
     await kube.get<{ items: Node[] }>(`${listPath('Node')}?labelSelector=${encodeURIComponent(EMPTIED)}`)
   ).items;
-}
-
-/** The nodes that the agent has left cordoned, and that nobody has begun to delete. */
-export async function emptiedNodes(kube: Kube): Promise<Node[]> {
-  return (await labelledNodes(kube)).filter((node) => isOurCordon(node) && !node.metadata?.deletionTimestamp);
-}
-
-/** Whoever uncordons a node and cordons it again becomes the field's manager. */
-function isOurCordon({ metadata, spec }: Node): boolean {
-  const managers = (metadata?.managedFields ?? []).filter(({ fieldsV1 }) =>
-    JSON.stringify(fieldsV1 ?? {}).includes('"f:unschedulable"'),
-  );
-  return (
-    spec?.unschedulable === true &&
-    metadata?.labels?.[EMPTIED] === 'true' &&
-    managers.every(({ manager }) => manager === 'kubectl-restow')
-  );
 }
 
 /** The pods that the scheduler finds no room for. A replacement without a node makes its batch fail instead. */
@@ -67,29 +78,36 @@ export async function starvedPods(kube: Kube, since = 0): Promise<Set<Pod>> {
 }
 
 /**
- * Uncordons as many emptied nodes as Pending pods need. Several processes may do this at once: a reopened node's
- * label holds the time for a while, so that all of them count its room first.
+ * Uncordons the nodes whose time is up, and as many others as Pending pods need. Several processes may do this at
+ * once: a reopened node's label holds the time for a while, so that all of them count its room first.
  */
 export async function reopenEmptied(kube: Kube, say: (line: string) => void): Promise<void> {
-  const labelled = await labelledNodes(kube);
-  const cordoned = labelled.filter(isOurCordon);
-  const reopened = labelled.filter(
-    ({ metadata }) => kube.now - Number(metadata?.labels?.[EMPTIED]) < RETRY_MS,
-  );
+  const labelled = (await labelledNodes(kube)).filter((node) => !isTerminating(node));
+  const reopened = labelled.filter((node) => kube.now - Number(stateOf(node)) < RETRY_MS);
+  const cordoned = labelled.filter((node) => isOurCordon(node) && !isOverdue(node, kube.now));
   for (const node of labelled.filter((each) => !cordoned.includes(each) && !reopened.includes(each)))
-    await patchUnchanged(kube, node, [{ op: 'remove', path: LABEL_PATH }]);
+    if (isOurCordon(node)) await reopenOverdue(kube, node, say);
+    else if (!hasOutstayed(node, kube.now)) await patchUnchanged(kube, node, labelPatch(node, undefined));
   const starved = cordoned.length > 0 ? await starvedPods(kube) : new Set<Pod>();
   for (const node of [...reopened, ...cordoned]) {
     if (starved.size === 0) return;
     const { name = '' } = node.metadata ?? {};
     const why = pendingPodsReason(starved, node, await listAll(kube, 'Pod', `spec.nodeName=${name}`));
     if (why === undefined || reopened.includes(node)) continue;
-    const patched = await patchUnchanged(kube, node, [
-      { op: 'add', path: '/spec/unschedulable', value: false },
-      { op: 'add', path: LABEL_PATH, value: `${Math.round(kube.now)}` },
-    ]);
-    if (patched) say(`Uncordoned ${name}: ${why}`);
+    const patch = [setCordon(false), ...labelPatch(node, `${Math.round(kube.now)}`)];
+    if (await patchUnchanged(kube, node, patch)) say(`Uncordoned ${name}: ${why}`);
   }
+}
+
+async function reopenOverdue(kube: Kube, node: Node, say: (line: string) => void): Promise<void> {
+  const { name } = node.metadata ?? {};
+  const [label, why] = isEmptied(node)
+    ? [
+        labelPatch(node, 'outstayed', kube.now + KEPT_MS),
+        'it was not removed in time, so plans keep it for now',
+      ]
+    : [labelPatch(node, undefined), 'the wait for its Jobs is over'];
+  if (await patchUnchanged(kube, node, [setCordon(false), ...label])) say(`Uncordoned ${name}: ${why}`);
 }
 
 /** The version test protects a node that an autoscaler has just begun to delete. */

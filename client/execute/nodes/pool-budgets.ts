@@ -9,6 +9,7 @@ import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { currentObjects } from '../../cluster/watch-cache.ts';
 import type { RunContext } from '../context.ts';
+import { nodesWithClaimCondition } from './shield.ts';
 
 const POLL_MS = 2_000;
 /** How long a run waits for other disruptions to end. */
@@ -38,7 +39,14 @@ export class PoolBudgets {
     const list = nodes.some(({ metadata }) => metadata?.labels?.[NODE_POOL])
       ? await kube.get<{ items: JsonRecord[] }>('/apis/karpenter.sh/v1/nodepools').catch(throwUnless(404))
       : undefined;
-    return new PoolBudgets(list?.items ?? [], nodes, kube.now);
+    // Karpenter no longer counts a node once its instance is terminating.
+    const isDeleting = list !== undefined && nodes.some(({ metadata }) => metadata?.deletionTimestamp);
+    const gone = isDeleting ? await nodesWithClaimCondition(kube, 'InstanceTerminating') : new Set();
+    return new PoolBudgets(
+      list?.items ?? [],
+      nodes.filter(({ metadata }) => !gone.has(metadata?.name)),
+      kube.now,
+    );
   }
 
   /** By node: the budgets that disrupting these nodes at once would exceed. */

@@ -36,6 +36,8 @@ export interface Removal {
   readonly left: string[];
   /** Why nodes stay, by name. */
   readonly kept: Map<string, string>;
+  /** Those of them that pods use or need. */
+  readonly needed: Set<string>;
 }
 
 /**
@@ -45,7 +47,7 @@ export interface Removal {
 export async function removeNodes(context: Context, names: readonly string[]): Promise<Removal> {
   const { kube, journal, lease } = context;
   const { emptied = 'none' } = journal.runSpec.terms ?? {};
-  const removal: Removal = { given: [], left: [], kept: new Map() };
+  const removal: Removal = { given: [], left: [], kept: new Map(), needed: new Set() };
   if (names.length === 0) return removal;
   const { limits, at = 0, required = [] } = approvalOf(journal.runSpec);
   const { snapshot, collected } = read(await collect(kube), journal.runSpec.prices, 'the cluster');
@@ -60,19 +62,20 @@ export async function removeNodes(context: Context, names: readonly string[]): P
       removable === false ? [[name, `it must be kept (${removableReason})`] as const] : [],
     ),
   ]);
+  const isDeleted = (name: string) =>
+    emptied !== 'none' && emptied !== 'cluster-autoscaler' && !retained.has(name);
   for (const node of names.flatMap((name) => nodeNamed(remaining, name) ?? [])) {
     lease.assert();
     const { name = '' } = node.metadata ?? {};
     const pods = podsByNode.get(name) ?? [];
-    const isDeleted = emptied !== 'none' && emptied !== 'cluster-autoscaler' && !retained.has(name);
-    const isLeftCordoned = !isDeleted || (await isOverBudget(context, name, pods));
+    const isLeftCordoned = !isDeleted(name) || (await isOverBudget(context, name, pods));
+    const need = (reason: string | undefined) => noted(removal.needed, name, reason);
     const why =
-      occupiedReason(journal, pods) ??
+      need(occupiedReason(journal, pods)) ??
       // A node drained for maintenance stays cordoned, even if it can never be removed.
       (required.includes(name) ? undefined : retained.get(name)) ??
       poolMinimumReason(node, remaining, pools) ??
-      pendingPodsReason(starved, node, pods) ??
-      (await cordonAndRecheck(context, name)) ??
+      need(pendingPodsReason(starved, node, pods) ?? (await cordonAndRecheck(context, name))) ??
       (isLeftCordoned ? undefined : await remove(context, node, emptied));
     if (why !== undefined) removal.kept.set(name, why);
     else {
@@ -81,6 +84,12 @@ export async function removeNodes(context: Context, names: readonly string[]): P
     }
   }
   return removal;
+}
+
+/** Adds the node to a set if there is a reason, and passes that on. */
+function noted(nodes: Set<string>, name: string, reason: string | undefined): string | undefined {
+  if (reason !== undefined) nodes.add(name);
+  return reason;
 }
 
 /** Deleting a Node bypasses Karpenter's budgets, so the agent waits for them itself. */

@@ -1,8 +1,14 @@
 /** Determines which nodes the remover chosen with `--emptied` can remove. */
-import type { Node } from 'kubernetes-types/core/v1';
-import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { JsonRecord } from '../../../src/input/record.ts';
+import { ungroupedNodes } from '../../../src/kubernetes/groups/minimums.ts';
+import { GROUP_LABELS, readNodes } from '../../../src/kubernetes/groups/templates.ts';
+import { daemonThreshold } from '../../../src/kubernetes/input/autoscaler-flags.ts';
+import { isDaemonPod } from '../../../src/kubernetes/pods/daemons.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { RunPolicy } from '../../between/run-policy.ts';
+import { utilizationOf } from '../guard/node-fit.ts';
+import { hasOutstayed } from './emptied-label.ts';
 
 /** Karpenter terminates the machine before it lets the Node object go. Without this finalizer, only the object would be deleted. */
 const KARPENTER_FINALIZER = 'karpenter.sh/termination';
@@ -11,37 +17,61 @@ export function isKarpenterNode({ metadata }: Node): boolean {
   return metadata?.finalizers?.includes(KARPENTER_FINALIZER) ?? false;
 }
 
-/**
- * The nodes that the chosen remover does not own, with the reason for each. The Cluster Autoscaler does not publish its nodes, so only
- * nodes that cannot be in one of its groups are listed.
- */
-export function foreignNodes(nodes: readonly Node[], remover: RunPolicy['emptied']): Map<string, string> {
-  const isGrouped = ({ metadata }: Node) => GROUP_LABELS.some((key) => metadata?.labels?.[key] !== undefined);
-  const hasGroups = nodes.some((node) => isGrouped(node) && !isKarpenterNode(node));
-  const reasonFor = (node: Node): string | undefined => {
-    if (remover === 'karpenter') return isKarpenterNode(node) ? undefined : 'Karpenter does not manage it';
-    if (remover !== 'cluster-autoscaler') return undefined;
-    if (isKarpenterNode(node)) return 'Karpenter manages it, not the Cluster Autoscaler';
-    // A cloud node without a group label may be in a self-managed group. A node without a provider ID is in none.
-    return hasGroups && !isGrouped(node) && !node.spec?.providerID
-      ? "it is in none of the Cluster Autoscaler's node groups"
-      : undefined;
-  };
+/** What shows which nodes the Cluster Autoscaler can remove. */
+export interface AutoscalerFacts {
+  readonly nodeGroups?: readonly JsonRecord[] | undefined;
+  readonly pods?: readonly Pod[];
+}
+
+/** The nodes that the chosen remover is known not to remove, with the reason for each. */
+export function foreignNodes(
+  nodes: readonly Node[],
+  remover: RunPolicy['emptied'],
+  facts: AutoscalerFacts = {},
+): Map<string, string> {
+  if (remover !== 'karpenter' && remover !== 'cluster-autoscaler') return new Map();
+  const reasonFor =
+    remover === 'karpenter'
+      ? (node: Node) => (isKarpenterNode(node) ? undefined : 'Karpenter does not manage it')
+      : autoscalerObjection(nodes, facts);
   return new Map(
     nodes.flatMap((node) => {
-      const reason = reasonFor(node);
+      const reason =
+        reasonFor(node) ?? (hasOutstayed(node) ? 'it was not removed when it was last empty' : undefined);
       return reason === undefined ? [] : [[node.metadata?.name ?? '', reason] as const];
     }),
   );
 }
 
-/** Marks the nodes that the remover does not own as not removable, so that plans keep and fill them. */
+function autoscalerObjection(
+  nodes: readonly Node[],
+  { nodeGroups = [], pods = [] }: AutoscalerFacts,
+): (node: Node) => string | undefined {
+  const isGrouped = ({ metadata }: Node) => GROUP_LABELS.some((key) => metadata?.labels?.[key] !== undefined);
+  const hasGroups = nodes.some((node) => isGrouped(node) && !isKarpenterNode(node));
+  const unlisted = new Set(ungroupedNodes(nodeGroups, readNodes(nodes)).map(({ name }) => name));
+  const threshold = daemonThreshold(pods);
+  const daemons = Map.groupBy(pods.filter(isDaemonPod), ({ spec }) => spec?.nodeName);
+  return (node) => {
+    const { name = '' } = node.metadata ?? {};
+    if (isKarpenterNode(node)) return 'Karpenter manages it, not the Cluster Autoscaler';
+    // A cloud node without a group label may be in a self-managed group. A node without a provider ID is in none.
+    if (unlisted.has(name) || (hasGroups && !isGrouped(node) && !node.spec?.providerID))
+      return "it is in none of the Cluster Autoscaler's node groups";
+    return threshold !== undefined && utilizationOf(node, daemons.get(name) ?? []) >= threshold
+      ? `its DaemonSets alone reach the Cluster Autoscaler's utilization threshold of ${threshold}`
+      : undefined;
+  };
+}
+
+/** Marks the nodes that the remover does not remove as not removable, so that plans keep and fill them. */
 export function withRemover(
   snapshot: Snapshot,
   nodes: readonly Node[],
   remover: RunPolicy['emptied'],
+  facts?: AutoscalerFacts,
 ): Snapshot {
-  const foreign = foreignNodes(nodes, remover);
+  const foreign = foreignNodes(nodes, remover, facts);
   return {
     ...snapshot,
     nodes: snapshot.nodes.map((node) =>

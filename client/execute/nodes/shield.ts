@@ -39,7 +39,7 @@ export function shieldAnnotations(
 
 /** Keeps autoscalers from consolidating the run's nodes. Karpenter stays free to replace drifted ones. */
 export async function shield(kube: Kube, run: string, nodes: readonly Node[]): Promise<void> {
-  const drifted = nodes.some(isKarpenterNode) ? await driftedNodes(kube) : new Set();
+  const drifted = nodes.some(isKarpenterNode) ? await nodesWithClaimCondition(kube, 'Drifted') : new Set();
   await Promise.all(
     nodes.map(async ({ metadata }) => {
       if (drifted.has(metadata?.name)) return;
@@ -67,7 +67,9 @@ export async function unshield(kube: Kube): Promise<void> {
 
 /** Lets Karpenter replace the nodes that have drifted since they were shielded. @returns their names */
 export async function unshieldDrifted(kube: Kube): Promise<string[]> {
-  const nodes = await Promise.all([...(await driftedNodes(kube))].map((name) => getNode(kube, name)));
+  const nodes = await Promise.all(
+    [...(await nodesWithClaimCondition(kube, 'Drifted'))].map((name) => getNode(kube, name)),
+  );
   // The run removes the nodes that it has cordoned.
   const shielded = nodes.flatMap((node) => {
     const annotations = node?.metadata?.annotations ?? {};
@@ -77,13 +79,14 @@ export async function unshieldDrifted(kube: Kube): Promise<string[]> {
   return shielded.map(({ metadata }) => metadata?.name ?? '');
 }
 
-async function driftedNodes(kube: Kube): Promise<Set<string>> {
+/** The nodes whose NodeClaim has a condition. */
+export async function nodesWithClaimCondition(kube: Kube, condition: string): Promise<Set<string>> {
   const claims = await kube
     .get<{ items: { status?: NodeStatus & { nodeName?: string } }[] }>('/apis/karpenter.sh/v1/nodeclaims')
     .catch(throwUnless(403, 404));
   return new Set(
     claims?.items.flatMap(({ status: { nodeName, conditions = [] } = {} }) =>
-      nodeName && conditions.some(({ type, status }) => type === 'Drifted' && status === 'True')
+      nodeName && conditions.some(({ type, status }) => type === condition && status === 'True')
         ? nodeName
         : [],
     ),

@@ -1,3 +1,6 @@
+import { groupMinimums, sizeAfter } from '../../../src/kubernetes/groups/minimums.ts';
+import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
+import { collectNodeGroups } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { ClusterState } from '../../cluster/source.ts';
 import { Failure } from '../../terminal/failure.ts';
@@ -54,7 +57,7 @@ export async function preflight(
   const named = new Set([...targets, ...movesOf(runSpec.slots).map(({ from }) => from)]);
   if (named.size > 0 && !state.snapshot.nodes.some(({ name }) => named.has(name)))
     throw new Failure('the plan does not fit the cluster: none of its nodes exists here');
-  assertRemovable(state, runSpec);
+  await assertRemovable(kube, state, runSpec);
   if (open.length > 0 && runSpec.terms?.open === undefined)
     throw new Failure(
       `the plan needs new nodes (${open.map(({ name }) => name).join(', ')}): use --open karpenter or --open COMMAND`,
@@ -88,21 +91,41 @@ export async function preflight(
 }
 
 /**
- * Refuses a plan that empties nodes which `--emptied` cannot remove. It would save nothing, and its new nodes
- * would raise the bill.
+ * Refuses a plan that empties nodes which `--emptied` cannot remove, or which a group's minimum keeps. It would save
+ * nothing, and its new nodes would raise the bill.
  */
-function assertRemovable({ collected }: ClusterState, runSpec: RunSpec): void {
-  const { drain, required = [] } = approvalOf(runSpec);
+async function assertRemovable(kube: Kube, { collected }: ClusterState, runSpec: RunSpec): Promise<void> {
+  const { drain, required = [], open: opened = [] } = approvalOf(runSpec);
   const remover = runSpec.terms?.emptied;
-  const foreign = [...foreignNodes(collected.all('Node'), remover)].filter(
-    ([name]) => drain.includes(name) && !required.includes(name),
-  );
-  if (foreign.length === 0) return;
-  throw new Failure(
-    [
+  const nodes = collected.all('Node').filter(({ metadata }) => !metadata?.deletionTimestamp);
+  const leaving = drain.filter((name) => !required.includes(name));
+  const facts = { nodeGroups: await collectNodeGroups(kube, () => undefined), pods: collected.all('Pod') };
+  const foreign = [...foreignNodes(nodes, remover, facts)].filter(([name]) => leaving.includes(name));
+  if (foreign.length > 0)
+    throw refusal(
       `the plan empties nodes that --emptied ${remover} cannot remove; create it with \`restow plan --emptied ${remover}\``,
-      ...foreign.slice(0, MAX_LINES).map(([name, why]) => `  ${name}: ${why}`),
-    ].join('\n'),
+      foreign,
+    );
+  const named = nodes.map(({ metadata: { name = '', labels } = {} }) => ({ name, labels }));
+  const removed = named.filter(({ name }) => leaving.includes(name));
+  const staying = named.filter(({ name }) => !leaving.includes(name));
+  const held = groupMinimums(facts.nodeGroups, readNodes(nodes), () => undefined, facts.pods).flatMap(
+    (pool) => {
+      const size = sizeAfter(pool, { staying, removed, opened });
+      const title = Object.entries(pool.selector)
+        .map((label) => label.join('='))
+        .join(',');
+      return size < pool.minimum
+        ? [[title, `lower its minimum from ${pool.minimum} to ${size}`] as const]
+        : [];
+    },
+  );
+  if (held.length > 0) throw refusal('the plan shrinks node groups below their minimum size', held);
+}
+
+function refusal(headline: string, reasons: readonly (readonly [string, string])[]): Failure {
+  return new Failure(
+    [headline, ...reasons.slice(0, MAX_LINES).map(([name, why]) => `  ${name}: ${why}`)].join('\n'),
   );
 }
 

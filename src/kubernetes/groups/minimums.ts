@@ -1,7 +1,7 @@
 import { ReadError } from '../../input/read-error.ts';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { parseYaml } from '../../input/yaml.ts';
-import type { Pool } from '../../model/options/pools.ts';
+import { isInPool, type Pool } from '../../model/options/pools.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import { groupsInFlags } from '../input/autoscaler-flags.ts';
 import type { ClusterNode } from '../nodes/node.ts';
@@ -14,6 +14,7 @@ const STATUS_COMMAND =
 interface Group {
   readonly name: string;
   readonly minimum: number;
+  readonly isEmpty?: boolean;
 }
 
 /** Minimum sizes from Cluster Autoscaler's status ConfigMap, or else its pod, and from Karpenter's static NodePools. */
@@ -68,17 +69,57 @@ export function groupMinimums(
     });
 }
 
+/**
+ * The nodes in none of the groups that Cluster Autoscaler's status lists. There are none while a group has nodes that
+ * cannot be identified, because any node might be one of them.
+ */
+export function ungroupedNodes(objects: readonly JsonRecord[], nodes: readonly ClusterNode[]): ClusterNode[] {
+  const groups = objects
+    .filter(({ kind }) => kind === 'ConfigMap')
+    .flatMap((status) => autoscalerGroups(String(recordAt(status, 'data')['status']), () => undefined));
+  const selectors = groups.map(({ name }) => selectorOf(name, nodes));
+  if (groups.length === 0 || groups.some(({ isEmpty }, i) => !isEmpty && !selectors[i])) return [];
+  return nodes.filter(({ labels }) =>
+    selectors.every((selector) => !selector || !isInPool(selector, { labels: Object.fromEntries(labels) })),
+  );
+}
+
+type Labelled = { readonly labels?: Readonly<Record<string, string>> | undefined };
+
+/**
+ * The size of a pool's groups after a plan. A new node has its pool's labels, but one of another instance type needs
+ * a group of its own, and so does not count toward the minimum.
+ */
+export function sizeAfter(
+  { selector }: Pool,
+  nodes: {
+    readonly staying: readonly Labelled[];
+    readonly removed: readonly Labelled[];
+    readonly opened: readonly Labelled[];
+  },
+): number {
+  const members = (some: readonly Labelled[]) => some.filter((node) => isInPool(selector, node));
+  const typeOf = ({ labels = {} }: Labelled) => LABELS.instanceType.map((key) => labels[key]).find(Boolean);
+  const types = new Set(members([...nodes.staying, ...nodes.removed]).map(typeOf));
+  const joining = members(nodes.opened).filter(
+    (node) => NODE_POOL in (node.labels ?? {}) || types.has(typeOf(node)),
+  );
+  return members(nodes.staying).length + joining.length;
+}
+
 /** The status is YAML in current versions, and plain text in older ones. */
 function autoscalerGroups(status: string, warn: (text: string) => void): Group[] {
   if (!/^nodeGroups:/m.test(status))
-    return Array.from(status.matchAll(/Name: +(\S+)\s+Health:.*minSize=(\d+)/g), ([, name, minimum]) => ({
+    return Array.from(status.matchAll(/Name: +(\S+)\s+Health:.*minSize=(\d+)/g), ([text, name, minimum]) => ({
       name,
       minimum: Number(minimum),
+      isEmpty: /\bcloudProviderTarget=0\b/.test(text),
     }));
   try {
     return recordsIn(recordAt(parseYaml(status)[0])['nodeGroups']).map((group) => ({
       name: String(group['name']),
       minimum: Number(recordAt(group, 'health')['minSize']),
+      isEmpty: Number(recordAt(group, 'health')['cloudProviderTarget']) === 0,
     }));
   } catch (error) {
     if (!(error instanceof ReadError)) throw error;

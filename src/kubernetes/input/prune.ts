@@ -10,7 +10,7 @@ import {
   RESIZER_MARKS,
   TARGET_TYPES,
 } from './add-ons.ts';
-import { nodesFlags } from './autoscaler-flags.ts';
+import { autoscalerFlags } from './autoscaler-flags.ts';
 import { memorySettings } from './declared-memory.ts';
 import { KINDS } from './kinds.ts';
 import { isUsageObject } from './usage-objects.ts';
@@ -91,11 +91,11 @@ const containerStatuses: Filter = (statuses) =>
       }))
     : CONTAINER_STATUS(statuses);
 
-/** Of a pod's commands and environment, only memory settings and an autoscaler's node groups matter. */
+/** Of a pod's commands and environment, only memory settings and some flags of an autoscaler matter. */
 const withMemorySettings: Filter = (containers) =>
   Array.isArray(containers)
     ? containers.map((each) => {
-        const args = [...memorySettings(recordAt(each)), ...nodesFlags(recordAt(each))];
+        const args = [...memorySettings(recordAt(each)), ...autoscalerFlags(recordAt(each))];
         return args.length > 0
           ? { ...recordAt(CONTAINER(each)), args }
           : isRecord(each)

@@ -40,7 +40,9 @@ export const SURGE = 'restow.dev/surge';
 export const MOVE = 'restow.dev/move';
 /** On a node: the run that cordoned it. */
 export const CORDONED = 'restow.dev/cordoned-by';
-const OF_RUNS: ReadonlySet<string> = new Set([SURGE, MOVE, CORDONED]);
+/** On a node: when the state in its label `restow.dev/emptied` ends. */
+export const UNTIL = 'restow.dev/until';
+const OF_RUNS: ReadonlySet<string> = new Set([SURGE, MOVE, CORDONED, UNTIL]);
 
 const OURS = 'restow.dev/';
 const PODS_AND_OWNERS: readonly Kind[] = ['Pod', 'Deployment', 'ReplicaSet', 'StatefulSet'];

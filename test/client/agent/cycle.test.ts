@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Node } from 'kubernetes-types/core/v1';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { viewCluster } from '../../../client/agent/cluster-view.ts';
 import { agentConfig, type Planning } from '../../../client/agent/config.ts';
@@ -9,7 +10,7 @@ import { publishedFigures } from '../../../client/agent/published.ts';
 import { agentStatus, statusText } from '../../../client/agent/status.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import { machine, nodePool, requesting } from '../../kubernetes/machines.ts';
-import { deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
+import { controller, deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-cycle-'));
@@ -238,4 +239,52 @@ test('the planning settings hold beside back-offs, and may name what has left th
   expect(await planned({ exclude: { workloads: ['shop/gone'], nodes: ['gone'] } })).toContain('a');
   for (const planning of [{ exclude: { workloads: ['shop/web'] } }, { keep: { nodes: ['a', 'gone'] } }])
     expect((await planned(planning)) ?? []).not.toContain('a');
+});
+
+test.each([
+  ['a recent Job', 0, {}, ['a']],
+  ['a Job older than jobWait', HOUR, {}, []],
+  ['a recent Job, without jobWait', 0, { jobWait: '0s' }, []],
+])('a surplus node with %s: %i ms old, %j, cordons %j', async (_, age, policy, expected) => {
+  const metadata = {
+    creationTimestamp: new Date(Date.now() - age).toISOString(),
+    ...controller('batch/v1', 'Job', 'ci'),
+  };
+  const objects = [...nodes(), pod('ci', 'a', { metadata }), ...deployment('api', ['b', 'c'])];
+  const settings = { ...NOW, reserve: 'none', minimumSaving: '2', ...policy };
+  const { store, due, text } = await cycle(objects, settings, {}, 'automatic', {
+    emptied: 'cluster-autoscaler',
+  });
+  const cordoned = store.all<Node>('nodes').filter(({ spec }) => spec?.unschedulable);
+  expect([cordoned.map(({ metadata }) => metadata?.name), due]).toEqual([expected, undefined]);
+  expect(/JobsEnding[\s\S]*Cordoned until their Jobs end: a/.test(text)).toBe(expected.length > 0);
+});
+
+test('beside an autoscaler the wait is short, and the next cycle comes at its end', async () => {
+  const { text } = await cycle(SHOP, {}, {}, 'automatic', { emptied: 'cluster-autoscaler' });
+  expect(text).toMatch(/plans again in (2m|1m \d+s); the wait ends in \1/);
+});
+
+test('a node that has outstayed its time is kept, and named', async () => {
+  const annotations = {
+    'restow.dev/price-per-hour': '3',
+    'restow.dev/until': new Date(Date.now() + HOUR).toISOString(),
+  };
+  const kept = node('a', {}, { labels: { 'restow.dev/emptied': 'outstayed' }, annotations });
+  const { due, text } = await cycle([...SHOP, kept], NOW, {}, 'automatic', { emptied: 'cluster-autoscaler' });
+  expect(due?.plan.slots.flatMap((slot) => slot.emptied) ?? []).not.toContain('a');
+  expect(text).toContain('Not removed in time, so reopened and kept for now: a');
+});
+
+test('no run starts while the Cluster Autoscaler has an emptied node to remove', async () => {
+  const annotations = { 'restow.dev/until': new Date(Date.now() + HOUR).toISOString() };
+  const waiting = node(
+    'd',
+    {},
+    { labels: { 'restow.dev/emptied': 'true' }, annotations, spec: { unschedulable: true } },
+  );
+  const { due, text } = await cycle([...SHOP, waiting], NOW, {}, 'automatic', {
+    emptied: 'cluster-autoscaler',
+  });
+  expect([due, text]).toEqual([undefined, expect.stringMatching(/AwaitingRemoval: .* remove d/)]);
 });

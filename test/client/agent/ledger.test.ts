@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Ledger } from '../../../client/agent/ledger.ts';
 import type { Kube } from '../../../client/cluster/kube.ts';
+import { MemoryKube } from '../memory-kube.ts';
 
 test("a run counts its planned moves against the day's limit until the number it began is known", async () => {
   const data = { ledger: '{}' };
@@ -14,4 +15,15 @@ test("a run counts its planned moves against the day's limit until the number it
   expect(await ledger.movedToday()).toBe(40);
   await ledger.settle('run', 'failed', 'stopped', 3);
   expect(await ledger.movedToday()).toBe(3);
+});
+
+test.each([
+  [true, []],
+  [false, ['plan']],
+])('after a shortfall with isFromLoad %s, the back-offs are %j', async (isFromLoad, expected) => {
+  const ledger = new Ledger(new MemoryKube().kube);
+  await ledger.begin({ plan: 'approved', claim: 1, run: 'run', places: {} }, 4);
+  await ledger.settle('run', 'failed', 'a stays', 3, { isFromLoad });
+  await ledger.end('failed', 'a stays');
+  expect((await ledger.history()).backOffs?.map(({ kind }) => kind)).toEqual(expected);
 });

@@ -35,13 +35,6 @@ function readGuide(): string {
   return readFileSync(join(ROOT, 'docs/guides/agent.md'), 'utf8');
 }
 
-/** The `consolidateAfter` that the guide's `kubectl patch` gives a NodePool. */
-export function guidedConsolidateAfter(): string {
-  return (
-    /kubectl patch nodepool .*"consolidateAfter":"(\w+)"/.exec(readGuide())?.[1] ?? assert.fail('no patch')
-  );
-}
-
 /**
  * Runs the agent guide up to automatic mode. kwok pulls no image, so `npm run image` is left out.
  * @param flags more arguments of both Helm commands

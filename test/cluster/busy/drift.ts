@@ -40,7 +40,7 @@ export const DRIFT: readonly Scenario[] = [
       assertExit(
         await user.apply([], { when: (write) => write.endsWith('/nodes/a'), act: complete }),
         0,
-        /Waiting for a[\s\S]*9 achieved/,
+        /Waiting for a[\s\S]*9 expected/,
       );
       await user.assertOn('b,b');
     },
@@ -63,7 +63,7 @@ export const DRIFT: readonly Scenario[] = [
         user.apply(['--adopt'], { when: (write) => write.endsWith('/nodes/a'), act: begin }),
         user.awaitJournal('"drain"').then(() => holdBelow(0)),
       ]);
-      assertExit(applied, 0, /Undid .* a new version is being rolled out[\s\S]*Waiting for[\s\S]*9 achieved/);
+      assertExit(applied, 0, /Undid .* a new version is being rolled out[\s\S]*Waiting for[\s\S]*9 expected/);
       await user.assertOn('b,b');
     },
   },
@@ -97,7 +97,7 @@ export const DRIFT: readonly Scenario[] = [
       await user.plan('--replicas-per-slot', '1');
       assertExit(await user.apply(['--slots', '1']), 1, /Paused/);
       await user.api.delete(`${DEFAULT_PODS}?fieldSelector=spec.nodeName%3Da`);
-      assertExit(await user.run(['resume']), 0, /9 achieved/);
+      assertExit(await user.run(['resume']), 0, /9 expected/);
       await user.settle();
       await user.assertOn('b,b');
     },
@@ -121,7 +121,7 @@ export const DRIFT: readonly Scenario[] = [
       assertExit(
         await user.apply([], { when: (write) => write.endsWith('bindings'), act: fill }),
         0,
-        /Undid[\s\S]*10 achieved/,
+        /Undid[\s\S]*10 expected/,
       );
       await user.assertOn(to === 'b' ? 'c' : 'b');
     },

@@ -118,7 +118,7 @@ export async function testKarpenter(cases: Cases): Promise<void> {
       assertExit(
         await user.apply(['--prices', prices, '--open', 'karpenter', '--emptied', 'karpenter']),
         0,
-        /could not launch small.*LaunchFailed.*Trying medium[\s\S]*9 USD promised, 8 achieved/,
+        /could not launch small.*LaunchFailed.*Trying medium[\s\S]*9 USD promised, 8 (expected|achieved)/,
       );
       await awaitTypes(user, 'medium');
       return await user.marks();
@@ -148,7 +148,7 @@ export async function testKarpenter(cases: Cases): Promise<void> {
         assertExit(
           await user.run(['resume'], { when: (write) => write.endsWith('bindings'), act: tempt }),
           0,
-          /Done: 2 moves\n.*9 achieved/,
+          /Done: 2 moves\n.*9 (expected|achieved)/,
         );
         await awaitTypes(user, 'small');
         assertExit(await user.run(['verify', user.file, ...prices]), 0);

@@ -162,7 +162,7 @@ export function platforms(version: '1.34' | '1.36'): Scenario[] {
           await restart(user, 'web', 'db');
           await user.autoscale();
           await user.plan('--allow-recreate');
-          await registry.during(async () => assertExit(await user.apply(), 0, /9 USD promised, 9 achieved/));
+          await registry.during(async () => assertExit(await user.apply(), 0, /9 USD promised, 9 expected/));
           await assertAsBefore(user, 'web', 'deployments');
           await assertAsBefore(user, 'db', 'statefulsets');
         });
@@ -215,7 +215,7 @@ export function platforms(version: '1.34' | '1.36'): Scenario[] {
         await recommend(user, '350m');
         await withWebhook(user.cluster, [vpa], async () => {
           await user.plan();
-          assertExit(await user.apply(), 0, /9 achieved/);
+          assertExit(await user.apply(), 0, /9 expected/);
           await user.assertOn('b,b');
         }).finally(() => user.api.delete(`${CRDS}/${VPA_KIND.metadata.name}`));
       },

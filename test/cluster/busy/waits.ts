@@ -87,7 +87,7 @@ export const WAITS: readonly Scenario[] = [
     customize: (spec) => Object.assign(spec, { strategy: {} }),
     async play(user) {
       await user.plan();
-      assertExit(await user.apply(['--strict']), 0, /9 USD promised, 9 achieved/);
+      assertExit(await user.apply(['--strict']), 0, /9 USD promised, 9 expected/);
       await user.assertOn('b,b');
     },
   },
@@ -155,7 +155,7 @@ export const WAITS: readonly Scenario[] = [
         [],
         user.onceArrived(() => user.api.delete('/api/v1/namespaces/doomed')),
       );
-      assertExit(ended, 0, /9 achieved/);
+      assertExit(ended, 0, /9 expected/);
       assert.doesNotMatch(ended.stderr, /Undid/);
       await user.assertOn('b,b');
     },

@@ -192,8 +192,8 @@ async function audit(
   const saved = scene.nodes
     .filter(({ name }) => approved.includes(name) && !open.includes(name))
     .reduce((sum, each) => sum + Number(each.pricePerHour), 0);
-  if (!stderr.includes('Paused') && !stderr.includes(` ${saved} achieved`))
-    faults.push(`the real saving is ${saved}`);
+  const reported = [...stderr.matchAll(/promised, (\S+) (?:expected|achieved)/g)].at(-1)?.[1];
+  if (!stderr.includes('Paused') && reported !== `${saved}`) faults.push(`the real saving is ${saved}`);
   if ((code === 0 || stderr.includes('Done')) && saved < Number(plan.cost.saved))
     faults.push('a false "Done"');
   return { saved, faults };

@@ -191,7 +191,7 @@ async function karpenter(scene: Scene): Promise<void> {
   if (emptied !== 'dear-1') throw new Error(`plan --emptied karpenter empties ${emptied}`);
   await api.patch('/api/v1/nodes/dear-2', { metadata: { finalizers: [FINALIZER] } });
   const applied = await scene.start(...scene.command, '--emptied', 'karpenter');
-  assertEnded(applied, 0, /5 USD promised, 5 achieved[\s\S]*Removed: dear-1, dear-2/);
+  assertEnded(applied, 0, /5 USD promised, 5 expected[\s\S]*Removed: dear-1, dear-2/);
   for (const path of ['/api/v1/nodes/dear-1', '/api/v1/nodes/dear-2']) {
     const { metadata } = await api.get<KubernetesObject>(path);
     if (metadata.deletionTimestamp === undefined) throw new Error(`${path} was not deleted`);

@@ -1,0 +1,172 @@
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { RunPolicy } from '../../../client/between/run-policy.ts';
+import { collect } from '../../../client/cluster/collect.ts';
+import { read } from '../../../client/cluster/source.ts';
+import type { RunContext } from '../../../client/execute/context.ts';
+import { endRun } from '../../../client/execute/end-run.ts';
+import { Journal, type RunSpec } from '../../../client/execute/journal/journal.ts';
+import { closeNode, reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
+import { PoolBudgets } from '../../../client/execute/nodes/pool-budgets.ts';
+import { foreignNodes } from '../../../client/execute/nodes/removers.ts';
+import { preflight } from '../../../client/execute/plan/preflight.ts';
+import { prune } from '../../../src/kubernetes/input/prune.ts';
+import { controller, node, pod } from '../../kubernetes/objects.ts';
+import { MemoryKube } from '../memory-kube.ts';
+
+const MINUTE = 60_000;
+const AUTOSCALER = 'cluster-autoscaler';
+const inGroup = (name: string, group: string): Node =>
+  node(name, {}, { labels: { 'eks.amazonaws.com/nodegroup': group } });
+const NODES = [inGroup('a', 'scaled'), inGroup('b', 'scaled'), inGroup('c', 'fixed')];
+const status = (...groups: string[]) => ({
+  kind: 'ConfigMap',
+  metadata: { name: 'cluster-autoscaler-status', namespace: 'kube-system' },
+  data: { status: ['nodeGroups:', ...groups].join('\n- name: ') },
+});
+const quiet = () => undefined;
+
+describe('the nodes that the Cluster Autoscaler cannot remove', () => {
+  test.each([
+    ['a group that its status omits', ['eks-scaled-1a'], ['c']],
+    [
+      'the same beside an empty group',
+      ['eks-scaled-1a', 'eks-gpu-1a\n  health: {cloudProviderTarget: 0}'],
+      ['c'],
+    ],
+    ['none beside a group whose nodes are unknown', ['eks-scaled-1a', 'workers'], []],
+    ['none without groups', [], []],
+  ])('%s', (_, groups, expected) => {
+    expect([...foreignNodes(NODES, AUTOSCALER, { nodeGroups: [status(...groups)] }).keys()]).toEqual(
+      expected,
+    );
+  });
+
+  test.each([
+    [[], ['a']],
+    [['--scale-down-utilization-threshold=0.6'], []],
+    [['--scale-down-utilization-threshold', '0.6'], []],
+    [['--ignore-daemonsets-utilization'], []],
+    [['--ignore-daemonsets-utilization=false'], ['a']],
+  ])('with DaemonSets at 55 %% and the flags %j: %j', (args, expected) => {
+    const containers = [{ name: 'main', resources: { requests: { cpu: '2200m' } } }];
+    const pods = [
+      pod('logs', 'a', { metadata: controller('apps/v1', 'DaemonSet', 'logs'), spec: { containers } }),
+      prune(pod('autoscaler', 'b', { spec: { containers: [{ name: AUTOSCALER, args }] } })) as Pod,
+    ];
+    expect([...foreignNodes(NODES, AUTOSCALER, { pods }).keys()]).toEqual(expected);
+  });
+});
+
+function runSpec(terms: RunPolicy, drain: string[], required: string[] = []): RunSpec {
+  const approval = { drain, required, targets: [], maxMoves: 0, saving: { currency: 'USD', promised: '2' } };
+  return { slots: [], start: [], options: {}, prices: {}, terms, approval } as unknown as RunSpec;
+}
+
+test.each([
+  [['c'], /cannot remove[\s\S]*c: it is in none/],
+  [['a', 'b'], /minimum size\n.*nodegroup=scaled: lower its minimum from 1 to 0/],
+])('apply refuses to empty %j before its first write', async (drain, expected) => {
+  const store = new MemoryKube(...NODES, status('eks-scaled-1a\n  health: {minSize: 1}'));
+  const state = read(await collect(store.kube), {}, 'the cluster');
+  await expect(
+    preflight(store.kube, state, runSpec({ emptied: AUTOSCALER }, drain), undefined),
+  ).rejects.toThrow(expected);
+});
+
+/** Ends a manual run that has emptied nodes. */
+async function ended(
+  store: MemoryKube,
+  spec: RunSpec,
+): Promise<{ said: string; isFromLoad: boolean | undefined }> {
+  const journal = await Journal.begin(store.kube, spec, { run: 'run', epoch: 1, slot: 0 });
+  const lines: string[] = [];
+  const context = {
+    kube: store.kube,
+    journal,
+    lease: { assert: quiet },
+    say: (line: string) => lines.push(line),
+  };
+  let isFromLoad: boolean | undefined;
+  await endRun(context as unknown as RunContext, async (_, cause) => {
+    isFromLoad = cause;
+  });
+  return { said: lines.join('\n'), isFromLoad };
+}
+
+const states = (store: MemoryKube) =>
+  store
+    .all<Node>('nodes')
+    .map(({ metadata, spec }) =>
+      `${spec?.unschedulable ? 'cordoned' : 'open'} ${metadata?.labels?.['restow.dev/emptied'] ?? ''}`.trim(),
+    );
+
+async function after(minutes: number, store: MemoryKube): Promise<string[]> {
+  onTestFinished(() => void vi.useRealTimers());
+  vi.setSystemTime(Date.now() + minutes * MINUTE);
+  await reopenEmptied(store.kube, quiet);
+  return states(store);
+}
+
+test('a saving is expected until the node is gone', async () => {
+  const finalizers = ['karpenter.sh/termination'];
+  const store = new MemoryKube({ ...node('a'), metadata: { name: 'a', finalizers } });
+  const spec = runSpec({ emptied: 'karpenter' }, ['a']);
+  expect((await ended(store, spec)).said).toContain('2 USD promised, 2 expected');
+  expect((await ended(new MemoryKube(node('b')), spec)).said).toContain('2 USD promised, 2 achieved');
+});
+
+test('a node that pods use explains a shortfall, and a minimum does not', async () => {
+  const spec = runSpec({ emptied: AUTOSCALER }, ['a']);
+  expect((await ended(new MemoryKube(...NODES, pod('new', 'a')), spec)).isFromLoad).toBe(true);
+  const atMinimum = new MemoryKube(...NODES, status('eks-scaled-1a\n  health: {minSize: 2}'));
+  expect((await ended(atMinimum, spec)).isFromLoad).toBe(false);
+});
+
+test('a node that the autoscaler does not remove is reopened and kept for a while, unless --drain named it', async () => {
+  const store = new MemoryKube(...NODES);
+  const foreign = () => [...foreignNodes(store.all('nodes'), AUTOSCALER).keys()];
+  await ended(store, runSpec({ emptied: AUTOSCALER }, ['a', 'b'], ['b']));
+  expect(await after(29, store)).toEqual(['cordoned true', 'cordoned', 'open']);
+  await ended(store, runSpec({ emptied: AUTOSCALER }, ['a']));
+  expect([await after(2, store), foreign()]).toEqual([['open outstayed', 'cordoned', 'open'], ['a']]);
+  expect([await after(361, store), foreign()]).toEqual([['open', 'cordoned', 'open'], []]);
+});
+
+test('without a remover, or once its removal has begun, a node stays cordoned', async () => {
+  const store = new MemoryKube(...NODES);
+  await ended(store, runSpec({}, ['a']));
+  await ended(store, runSpec({ emptied: AUTOSCALER }, ['b']));
+  const taints = [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }];
+  store.put({ ...store.all<Node>('nodes')[1], spec: { unschedulable: true, taints } });
+  expect(await after(60, store)).toEqual(['cordoned', 'cordoned true', 'open']);
+});
+
+test('a node that is closed for its Jobs reopens in time, unless a run has emptied it', async () => {
+  const store = new MemoryKube(...NODES.slice(0, 2), node('c', {}, { spec: { unschedulable: true } }));
+  for (const name of 'abc') await closeNode(store.kube, name, Date.now() + 20 * MINUTE);
+  expect(await after(19, store)).toEqual(['cordoned closing', 'cordoned closing', 'cordoned']);
+  await ended(store, runSpec({ emptied: AUTOSCALER }, ['a']));
+  expect(await after(2, store)).toEqual(['cordoned true', 'open', 'cordoned']);
+});
+
+test.each([
+  ['True', 0],
+  ['False', 1],
+])(
+  "a deleted node with InstanceTerminating=%s takes %i of its NodePool's budget",
+  async (value, expected) => {
+    const labels = { 'karpenter.sh/nodepool': 'main', 'karpenter.sh/initialized': 'true' };
+    const deleted = {
+      ...node('a'),
+      metadata: { name: 'a', labels, deletionTimestamp: '2026-01-01T00:00:00Z' },
+    };
+    const claim = { nodeName: 'a', conditions: [{ type: 'InstanceTerminating', status: value }] };
+    const { kube } = new MemoryKube(
+      { kind: 'NodePool', metadata: { name: 'main' } },
+      { kind: 'NodeClaim', metadata: { name: 'a' }, status: claim },
+    );
+    const budgets = await PoolBudgets.read(kube, [deleted, node('b', {}, { labels })]);
+    expect(budgets.excesses(['b'], 'Underutilized').size).toBe(expected);
+  },
+);
