@@ -1,6 +1,8 @@
 /** `npm run suite -- weeks`: the agent through simulated weeks. The last line is `N passed, N failed`. */
 import { readFlags } from '../../client/terminal/flags.ts';
 import type { Check } from './judge.ts';
+import { playDay } from './ordinary/day.ts';
+import { guidedPolicy } from './ordinary/guide.ts';
 import { playWeek } from './week.ts';
 
 const isLong = Boolean(process.env['RESTOW_LONG']);
@@ -28,6 +30,21 @@ for (const seed of values.without ? [] : seeds) {
   tell(
     faults.size === 0 && counts.moves > 0,
     [`seed ${seed}: ${JSON.stringify(counts)}`, ...faults.values()].join('\n         '),
+  );
+}
+// Beside Karpenter's default, a few hours differ by chance, so here it waits for half an hour.
+const ORDINARY = [
+  { autoscaler: 'karpenter', hours: 0.75, tuning: 30 },
+  { autoscaler: 'cluster-autoscaler', hours: 2 },
+] as const;
+for (const peer of values.without ? [] : ORDINARY) {
+  const scenario = { seed: seeds[0], nodes: 12, fixed: 3, ...peer };
+  const alone = await playDay(scenario, log);
+  const both = await playDay({ ...scenario, policy: guidedPolicy() }, log);
+  const ratio = both.cost / alone.cost;
+  tell(
+    ratio < 1 && both.runs > 0 && both.cordonMinutes <= 60,
+    `an ordinary cluster beside ${peer.autoscaler} costs ${ratio.toFixed(3)} times as much: ${JSON.stringify(both)}`,
   );
 }
 // A check that cannot fail proves nothing.

@@ -1,0 +1,71 @@
+/** The workloads of an ordinary cluster: common add-ons, databases, untidy pods and drawn applications. */
+import type { Random } from '../../generate/random.ts';
+
+export interface App {
+  readonly name: string;
+  readonly kind: 'Deployment' | 'StatefulSet' | 'DaemonSet' | 'Job' | 'Pod';
+  /** In millicores and MiB. */
+  readonly cpu: number;
+  readonly memory: number;
+  replicas: number;
+  revision: number;
+  /** Its constraint over zones. */
+  readonly spread?: 'DoNotSchedule' | 'ScheduleAnyway' | undefined;
+  readonly prefersOwnNode?: boolean;
+  /** Whether a PodDisruptionBudget allows one unavailable pod. */
+  readonly hasBudget?: boolean;
+  readonly hasHpa?: boolean;
+  /** Whether each pod has a zonal volume. */
+  readonly hasClaim?: boolean;
+  readonly hasScratch?: boolean;
+  readonly isCrashing?: boolean;
+  /** Whether annotations forbid both autoscalers to evict it. */
+  readonly isProtected?: boolean;
+  /** How long a Job runs, in milliseconds. */
+  readonly duration?: number;
+}
+
+export function app(name: string, replicas: number, cpu: number, memory: number, more?: Partial<App>): App {
+  return { name, kind: 'Deployment', replicas, cpu, memory, revision: 1, ...more };
+}
+
+const REPLICATED = { prefersOwnNode: true, hasBudget: true };
+const DATABASE = { kind: 'StatefulSet', hasClaim: true, hasScratch: true, ...REPLICATED } as const;
+
+/** The applications request about 45 % of these millicores. */
+export function drawApps({ pick, chance }: Random, millicores: number): App[] {
+  const own: App[] = [];
+  while (own.reduce((sum, { replicas, cpu }) => sum + replicas * cpu, 0) < 0.45 * millicores) {
+    const replicas = pick([1, 1, 2, 2, 2, 3, 3, 4, 6]);
+    const cpu = pick([100, 200, 250, 250, 350, 500, 1000]);
+    own.push(
+      app(`app-${own.length + 1}`, replicas, cpu, pick([256, 512, 640, 1024, 2048]), {
+        hasScratch: chance(0.3),
+        ...(replicas > 1 && {
+          hasBudget: chance(0.5),
+          hasHpa: chance(0.33),
+          prefersOwnNode: chance(0.3),
+          spread: chance(0.5)
+            ? pick(['ScheduleAnyway', 'ScheduleAnyway', 'DoNotSchedule'] as const)
+            : undefined,
+        }),
+      }),
+    );
+  }
+  return [
+    app('node-agents', 0, 230, 154, { kind: 'DaemonSet' }),
+    app('coredns', 2, 100, 70, { ...REPLICATED, spread: 'ScheduleAnyway' }),
+    app('csi-controller', 2, 50, 192, { ...REPLICATED, hasScratch: true }),
+    app('ingress', 2, 100, 90, { hasBudget: true }),
+    app('metrics-server', 1, 100, 200, { hasScratch: true }),
+    app('istiod', 1, 500, 2048),
+    ...['cert-manager', 'grafana', 'argocd', 'keda'].map((name) => app(name, 1, 50, 100)),
+    app('prometheus', 1, 200, 1024, { kind: 'StatefulSet', hasClaim: true }),
+    app('postgresql', 1, 100, 128, DATABASE),
+    app('redis', 3, 100, 128, DATABASE),
+    app('kafka', 3, 500, 512, DATABASE),
+    app('importer', 1, 100, 256, { isCrashing: true }),
+    app('debug', 1, 10, 16, { kind: 'Pod' }),
+    ...own,
+  ];
+}

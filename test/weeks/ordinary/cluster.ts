@@ -1,0 +1,276 @@
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import { MemoryKube } from '../../client/memory-kube.ts';
+import type { Random } from '../../generate/random.ts';
+import { claimed } from '../../kubernetes/objects.ts';
+import { isUnschedulable, isUp, MINUTE, nameOf } from '../cluster.ts';
+import type { App } from './apps.ts';
+import { controllersOf, HASH, NAMESPACE, nodeOf, ownerOf, templateOf } from './objects.ts';
+import { allowedZones, bestHost, evictable, fits, type Host, type Replica, ZONES } from './placement.ts';
+
+const LAUNCH_MS = 1.5 * MINUTE;
+const TERMINATION_MS = MINUTE;
+
+export interface LivePod extends Replica {
+  readonly pod: Pod;
+}
+
+export interface LiveHost extends Host {
+  readonly node: Node;
+  readonly pods: LivePod[];
+}
+
+export function isOpen({ node: { spec, metadata } }: LiveHost): boolean {
+  return (
+    !spec?.unschedulable &&
+    !metadata?.deletionTimestamp &&
+    !spec?.taints?.some(({ effect }) => effect === 'NoSchedule')
+  );
+}
+
+/** Models the controllers, scheduler, kubelets and cloud of a cluster. Deleted pods vanish at once. */
+export class OrdinaryCluster {
+  readonly store = new MemoryKube();
+  readonly apps = new Map<string, App>();
+  /** The machines that are billed, including those that have yet to join. */
+  readonly machines = new Map<string, Host>();
+  evictions = 0;
+  readonly #random: Random;
+  #agenda: { at: number; act: () => void }[] = [];
+  readonly #seen = new Set<string | undefined>();
+  readonly #written = new Map<string, string>();
+  #serial = 0;
+  #view: { changes: number; hosts: LiveHost[]; pending: LivePod[] } | undefined;
+
+  constructor(random: Random) {
+    this.#random = random;
+  }
+
+  get nextEventAt(): number {
+    return this.#agenda[0]?.at ?? Infinity;
+  }
+
+  after(delay: number, act: () => void): void {
+    const at = Date.now() + delay;
+    this.#agenda.splice(this.#agenda.findLastIndex((each) => each.at <= at) + 1, 0, { at, act });
+  }
+
+  playEvents(): void {
+    while (this.nextEventAt <= Date.now()) this.#agenda.shift()?.act();
+  }
+
+  get hosts(): LiveHost[] {
+    return this.#look().hosts;
+  }
+
+  /** The pods without a node or a scheduling gate. */
+  get pending(): LivePod[] {
+    return this.#look().pending;
+  }
+
+  /** The machines that have yet to join, each with its daemons. */
+  get launching(): Host[] {
+    const joined = new Set(this.hosts.map(({ name }) => name));
+    return [...this.machines.values()]
+      .filter(({ name }) => !joined.has(name))
+      .map((host) => ({ ...host, pods: this.daemons }));
+  }
+
+  get daemons(): Replica[] {
+    return [...this.apps.values()].filter(({ kind }) => kind === 'DaemonSet').map((app) => ({ app }));
+  }
+
+  /** @param join may change the Node before it is stored */
+  launch(wanted: Omit<Host, 'name' | 'pods'>, delay = LAUNCH_MS, join = (node: Node) => node): string {
+    const host = { ...wanted, name: `node-${++this.#serial}`, pods: [] };
+    this.machines.set(host.name, host);
+    this.after(delay, () => {
+      this.store.put(join(nodeOf(host)));
+      for (const { app } of this.daemons)
+        this.#create(app, `${app.name}-${host.name}`, { nodeName: host.name });
+    });
+    return host.name;
+  }
+
+  /** Taints a node and deletes it. Its pods are evicted as their budgets allow. */
+  retire({ node }: LiveHost, key: string): void {
+    const metadata = { ...node.metadata, deletionTimestamp: new Date().toISOString() };
+    this.store.put({ ...node, metadata, spec: { ...node.spec, taints: [{ key, effect: 'NoSchedule' }] } });
+  }
+
+  /** Whether the pod's disruption budget allows an eviction now. */
+  mayEvict({ app }: Replica): boolean {
+    return !app.hasBudget || this.#podsOf(app).filter(isUp).length >= app.replicas;
+  }
+
+  /** One pass of every controller. */
+  reconcile(): void {
+    const byApp = Map.groupBy(this.store.all<Pod>('pods'), ({ metadata }) => metadata?.labels?.['app']);
+    for (const app of this.apps.values()) this.#control(app, byApp.get(app.name) ?? []);
+    for (const pod of this.pending) this.#schedule(pod);
+    for (const host of this.hosts) {
+      for (const pod of host.pods)
+        if (pod.pod.status?.phase === 'Pending' && this.#isNew(pod.pod)) this.#start(pod);
+      if (host.node.metadata?.deletionTimestamp) this.#drain(host);
+    }
+  }
+
+  #look(): { hosts: LiveHost[]; pending: LivePod[] } {
+    if (this.#view?.changes === this.store.changes) return this.#view;
+    const byNode = Map.groupBy(
+      this.store.all<Pod>('pods').map((pod): LivePod => {
+        const app = this.apps.get(pod.metadata?.labels?.['app'] ?? '') as App;
+        return { pod, app, zone: app.hasClaim ? zoneOf(nameOf(pod)) : undefined };
+      }),
+      ({ pod }) => pod.spec?.nodeName,
+    );
+    const hosts = this.store.all<Node>('nodes').map((node) => ({
+      ...(this.machines.get(nameOf(node)) as Host),
+      node,
+      pods: byNode.get(nameOf(node)) ?? [],
+    }));
+    const pending = (byNode.get(undefined) ?? []).filter(({ pod }) => !pod.spec?.schedulingGates?.length);
+    this.#view = { changes: this.store.changes, hosts, pending };
+    return this.#view;
+  }
+
+  #podsOf({ name }: App): Pod[] {
+    return this.store.all<Pod>('pods').filter(({ metadata }) => metadata?.labels?.['app'] === name);
+  }
+
+  #isNew({ metadata }: Node | Pod): boolean {
+    return this.#seen.size < this.#seen.add(metadata?.uid).size;
+  }
+
+  #create(app: App, name: string, more: object = {}): void {
+    const { metadata, spec } = templateOf(app);
+    const claimName = `data-${name}`;
+    const volumes = [...(spec.volumes ?? []), { name: 'data', persistentVolumeClaim: { claimName } }];
+    if (app.hasClaim) for (const object of claimed(claimName, zoneOf(name))) this.store.put(object);
+    this.store.put({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: {
+        ...metadata,
+        ...ownerOf(app),
+        name,
+        namespace: NAMESPACE,
+        creationTimestamp: new Date().toISOString(),
+      },
+      spec: { ...spec, ...(app.hasClaim && { volumes }), ...more },
+      status: { phase: 'Pending' },
+    });
+  }
+
+  #control(app: App, all: readonly Pod[]): void {
+    const { name, kind, replicas, revision } = app;
+    // A pod without the hash is a copy that Restow has yet to hand over.
+    const pods = kind === 'Deployment' ? all.filter(({ metadata }) => metadata?.labels?.[HASH]) : all;
+    const old = pods.filter(({ metadata }) => (metadata?.labels?.[HASH] ?? `${revision}`) !== `${revision}`);
+    const counts = { current: pods.length - old.length, old: old.length, ready: pods.filter(isUp).length };
+    const state = `${replicas} ${revision} ${counts.current} ${counts.old} ${counts.ready}`;
+    const hasOrphan = pods.some(
+      ({ metadata }) => metadata?.ownerReferences && !metadata.ownerReferences[0].controller,
+    );
+    if (this.#written.get(name) === state && !hasOrphan) return;
+    this.#written.set(name, state);
+    for (const object of controllersOf(app, counts)) this.store.put(object);
+    const { changes } = this.store;
+    if (kind === 'Deployment')
+      this.#roll(
+        app,
+        pods.filter((pod) => !old.includes(pod)),
+        old,
+      );
+    else
+      for (let i = 0; i < replicas; i++)
+        if (!pods.some((pod) => nameOf(pod) === `${name}-${i}`)) this.#create(app, `${name}-${i}`);
+    if (this.store.changes !== changes) this.#written.delete(name);
+  }
+
+  /** A rolling update adds a quarter, and deletes old pods as new ones become Ready. */
+  #roll(app: App, current: readonly Pod[], old: readonly Pod[]): void {
+    const { name, replicas, revision } = app;
+    const adopted = current.map((pod) =>
+      pod.metadata?.ownerReferences?.[0].controller
+        ? pod
+        : this.store.put({ ...pod, metadata: { ...pod.metadata, ...ownerOf(app) } }),
+    );
+    for (let i = current.length; i < Math.min(replicas, Math.ceil(1.25 * replicas) - old.length); i++)
+      this.#create(app, `${name}-p${++this.#serial}`);
+    const rank = (pod: Pod): number =>
+      isUp(pod)
+        ? 2 +
+          Math.sign(Number(pod.metadata?.annotations?.['controller.kubernetes.io/pod-deletion-cost'] ?? 0))
+        : 0;
+    for (const pod of [
+      ...adopted.toSorted((a, b) => rank(b) - rank(a)).slice(replicas),
+      ...old.slice(Math.max(0, replicas - current.filter(isUp).length)),
+    ])
+      this.store.remove(pod);
+    const earlier = {
+      kind: 'ReplicaSet',
+      metadata: { name: `${name}-${revision - 1}`, namespace: NAMESPACE },
+    };
+    if (
+      old.length === 0 &&
+      this.store.all('replicasets').some((set) => set.metadata?.name === earlier.metadata.name)
+    )
+      this.store.remove(earlier);
+  }
+
+  /** Takes the nominated node, or else the best one that has no `PreferNoSchedule` taint. */
+  #schedule(replica: LivePod): void {
+    const { pod } = replica;
+    const zones = allowedZones(replica, this.hosts);
+    const fitting = this.hosts.filter((host) => isOpen(host) && fits(replica, host, zones));
+    const untainted = fitting.filter(({ node }) => !node.spec?.taints?.length);
+    const chosen =
+      fitting.find(({ name }) => name === pod.status?.nominatedNodeName) ??
+      bestHost(replica, untainted.length > 0 ? untainted : fitting, this.hosts);
+    const conditions = [
+      { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: 'Insufficient cpu' },
+    ];
+    if (chosen)
+      this.store.put({ ...pod, spec: { ...pod.spec, nodeName: chosen.name }, status: { phase: 'Pending' } });
+    else if (!isUnschedulable(pod)) this.store.put({ ...pod, status: { phase: 'Pending', conditions } });
+  }
+
+  #start({ pod, app }: LivePod): void {
+    const latest = () => this.#podsOf(app).find(({ metadata }) => metadata?.uid === pod.metadata?.uid);
+    const conditions = [{ type: 'Ready', status: app.isCrashing ? 'False' : 'True' }];
+    this.after(5000 * this.#random.int(2, 8), () => {
+      const found = latest();
+      if (found) this.store.put({ ...found, status: { phase: 'Running', conditions } });
+    });
+    if (app.duration)
+      this.after(app.duration, () => {
+        if (latest() === undefined) return;
+        this.store.remove(pod);
+        this.store.remove({ kind: 'Job', metadata: { name: app.name, namespace: NAMESPACE } });
+        this.apps.delete(app.name);
+      });
+  }
+
+  #drain(host: LiveHost): void {
+    const pods = evictable(host);
+    for (const pod of pods)
+      if (this.mayEvict(pod) && !pod.app.isProtected) {
+        this.store.remove(pod.pod);
+        // Nothing recreates a bare pod.
+        if (pod.app.kind === 'Pod') pod.app.replicas = 0;
+        this.evictions++;
+      }
+    if (pods.length > 0 || !this.#isNew(host.node)) return;
+    const status = { nodeName: host.name, conditions: [{ type: 'InstanceTerminating', status: 'True' }] };
+    const claim = this.store.put({ kind: 'NodeClaim', metadata: { name: host.name }, status });
+    this.after(TERMINATION_MS, () => {
+      for (const object of [...host.pods.map(({ pod }) => pod), host.node, claim]) this.store.remove(object);
+      this.machines.delete(host.name);
+    });
+  }
+}
+
+/** The zone of a StatefulSet pod's volume. */
+function zoneOf(pod: string): string {
+  return ZONES[(pod.length + Number(pod.at(-1))) % ZONES.length];
+}

@@ -1,0 +1,121 @@
+import type { Pod } from 'kubernetes-types/core/v1';
+import { isUp, MINUTE } from '../cluster.ts';
+import { HOUR } from '../events.ts';
+import { isOpen, type OrdinaryCluster } from './cluster.ts';
+import { evictable, requested, TYPES } from './placement.ts';
+
+export const TICK_MS = 15_000;
+
+/** Measured in the model, without any figure of Restow's. */
+export interface Metered {
+  /** Of every machine, from its launch until it is gone. */
+  cost: number;
+  /** The cost of the requested CPU at the lowest price per allocatable core. */
+  bound: number;
+  /** Pods that the autoscaler evicted, and pods that Restow replaced. */
+  evictions: number;
+  moves: number;
+  pendingSeconds: number;
+  /** How often a workload with several replicas lost its last Ready one. */
+  outages: number;
+  /** The longest time for which a node was cordoned. */
+  cordonMinutes: number;
+  /** The runs that reported a saving, and those whose figure differs from the nodes that they emptied and added. */
+  runs: number;
+  misreported: number;
+}
+
+export class Meter {
+  readonly metered = {
+    cost: 0,
+    bound: 0,
+    moves: 0,
+    pendingSeconds: 0,
+    outages: 0,
+    cordonMinutes: 0,
+    runs: 0,
+    misreported: 0,
+  };
+  readonly #cluster: OrdinaryCluster;
+  readonly #moved = new Set<string | undefined>();
+  #run = {
+    inUse: new Map<string, number>(),
+    cordoned: new Set<string>(),
+    moved: new Set<string | undefined>(),
+  };
+  #hasEnded = false;
+  #serving = new Set<string>();
+  #cordonedSince = new Map<string, number>();
+
+  constructor(cluster: OrdinaryCluster) {
+    this.#cluster = cluster;
+  }
+
+  get bill(): number {
+    return [...this.#cluster.machines.values()].reduce((sum, { type }) => sum + type.price, 0);
+  }
+
+  /** Compares the saving in the agent's log with the nodes. */
+  read(line: string): void {
+    const { hosts } = this.#cluster;
+    const occupied = hosts.filter((host) => evictable(host).length > 0);
+    if (line.startsWith('Plan automatic started')) {
+      const inUse = new Map(occupied.map(({ name, type }) => [name, type.price]));
+      this.#run = { inUse, cordoned: new Set(), moved: new Set(this.#moved) };
+    }
+    if (/^(Done|Incomplete):/.test(line)) this.#hasEnded = true;
+    const reported = this.#hasEnded && /promised, (\S+) (expected|achieved)/.exec(line);
+    if (!reported) return;
+    this.#hasEnded = false;
+    const { inUse, cordoned, moved } = this.#run;
+    // A node that was closed for its Jobs is cordoned before its run.
+    for (const { name, node } of hosts)
+      if (node.metadata?.labels?.['restow.dev/emptied'] === 'true') cordoned.add(name);
+    const staying = new Set([...occupied, ...hosts.filter(isOpen)].map(({ name }) => name));
+    const removed = [...inUse].filter(([name]) => cordoned.has(name) && !staying.has(name));
+    const added = occupied.filter(
+      ({ name, pods }) =>
+        !inUse.has(name) &&
+        pods.some(({ pod }) => this.#moved.has(pod.metadata?.uid) && !moved.has(pod.metadata?.uid)),
+    );
+    const saving =
+      removed.reduce((sum, [, price]) => sum + price, 0) -
+      added.reduce((sum, { type }) => sum + type.price, 0);
+    this.metered.runs++;
+    this.metered.misreported += Number(Math.abs(saving - Number(reported[1])) > 1e-6);
+  }
+
+  /** Called after every change. */
+  watch(): void {
+    const serving = new Set<string>();
+    for (const pod of this.#cluster.store.all<Pod>('pods')) {
+      if (pod.metadata?.annotations?.['restow.dev/move']) this.#moved.add(pod.metadata.uid);
+      if (isUp(pod)) serving.add(pod.metadata?.labels?.['app'] ?? '');
+    }
+    for (const name of this.#serving.difference(serving))
+      this.metered.outages += Number((this.#cluster.apps.get(name)?.replicas ?? 0) > 1);
+    for (const { name, node } of this.#cluster.hosts)
+      if (node.metadata?.annotations?.['restow.dev/cordoned-by']) this.#run.cordoned.add(name);
+    this.#serving = serving;
+    this.metered.moves = this.#moved.size;
+  }
+
+  /** Called at every tick. */
+  sample(): void {
+    const { hosts, pending } = this.#cluster;
+    const { metered } = this;
+    const pods = [...hosts.flatMap((host) => host.pods), ...pending].filter(
+      ({ app }) => app.kind !== 'DaemonSet',
+    );
+    const perMillicore = Math.min(...TYPES.map(({ price, cpu }) => price / cpu));
+    metered.cost += (this.bill * TICK_MS) / HOUR;
+    metered.bound += (requested(pods, 'cpu') * perMillicore * TICK_MS) / HOUR;
+    metered.pendingSeconds += (pending.length * TICK_MS) / 1000;
+    const cordoned = hosts.filter(({ node }) => node.spec?.unschedulable);
+    this.#cordonedSince = new Map(
+      cordoned.map(({ name }) => [name, this.#cordonedSince.get(name) ?? Date.now()]),
+    );
+    for (const since of this.#cordonedSince.values())
+      metered.cordonMinutes = Math.max(metered.cordonMinutes, (Date.now() - since) / MINUTE);
+  }
+}

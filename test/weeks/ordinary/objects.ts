@@ -1,0 +1,167 @@
+/** The Kubernetes objects of the model's nodes and workloads. */
+import type { Node, PodTemplateSpec } from 'kubernetes-types/core/v1';
+import { controller } from '../../kubernetes/objects.ts';
+import type { App } from './apps.ts';
+import { type Host, TYPES } from './placement.ts';
+
+export const NAMESPACE = 'shop';
+export const HASH = 'pod-template-hash';
+export const KARPENTER_POOL = 'default';
+const [HOST, ZONE, TYPE] = [
+  'kubernetes.io/hostname',
+  'topology.kubernetes.io/zone',
+  'node.kubernetes.io/instance-type',
+];
+
+export function nodeOf({ name, type, zone, pool }: Host): Node {
+  const isKarpenters = pool === KARPENTER_POOL;
+  const labels = {
+    ...{ [HOST]: name, [ZONE]: zone, [TYPE]: type.name, 'topology.kubernetes.io/region': 'us-east-1' },
+    ...{ 'kubernetes.io/os': 'linux', 'kubernetes.io/arch': 'amd64' },
+    ...(isKarpenters
+      ? {
+          'karpenter.sh/nodepool': pool,
+          'karpenter.sh/capacity-type': 'on-demand',
+          'karpenter.sh/initialized': 'true',
+        }
+      : { 'eks.amazonaws.com/nodegroup': pool }),
+  };
+  const finalizers = isKarpenters ? ['karpenter.sh/termination'] : [];
+  return {
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name, labels, annotations: {}, finalizers, creationTimestamp: new Date().toISOString() },
+    spec: { providerID: `aws:///${zone}/${name}` },
+    status: {
+      capacity: {
+        cpu: `${type.cores}`,
+        memory: `${Math.floor(0.925 * 1024 * type.gib)}Mi`,
+        pods: `${type.pods}`,
+      },
+      allocatable: { cpu: `${type.cpu}m`, memory: `${type.memory}Mi`, pods: `${type.pods}` },
+      conditions: [{ type: 'Ready', status: 'True' }],
+    },
+  };
+}
+
+export const NODE_POOL = {
+  apiVersion: 'karpenter.sh/v1',
+  kind: 'NodePool',
+  metadata: { name: KARPENTER_POOL },
+  spec: {
+    template: {
+      spec: {
+        nodeClassRef: { group: 'karpenter.k8s.aws', kind: 'EC2NodeClass', name: 'default' },
+        requirements: [
+          { key: TYPE, operator: 'In', values: TYPES.map(({ name }) => name) },
+          { key: 'karpenter.sh/capacity-type', operator: 'In', values: ['on-demand'] },
+        ],
+      },
+    },
+  },
+  status: { conditions: [{ type: 'Ready', status: 'True' }] },
+};
+
+export function templateOf(app: App, revision = app.revision): Required<PodTemplateSpec> {
+  const { name, kind, spread } = app;
+  const labelSelector = { matchLabels: { app: name } };
+  const requests = { cpu: `${app.cpu}m`, memory: `${app.memory}Mi` };
+  const apart = [{ weight: 100, podAffinityTerm: { topologyKey: HOST, labelSelector } }];
+  const annotations = {
+    'karpenter.sh/do-not-disrupt': 'true',
+    'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false',
+  };
+  return {
+    metadata: {
+      labels: { app: name, ...(kind === 'Deployment' && { [HASH]: `${revision}` }) },
+      ...(app.isProtected && { annotations }),
+    },
+    spec: {
+      containers: [{ name: 'main', image: `${name}:${revision}`, resources: { requests } }],
+      ...(app.hasScratch && { volumes: [{ name: 'tmp', emptyDir: {} }] }),
+      ...(kind === 'DaemonSet' && { tolerations: [{ operator: 'Exists' }] }),
+      ...(spread && {
+        topologySpreadConstraints: [
+          { maxSkew: 1, topologyKey: ZONE, whenUnsatisfiable: spread, labelSelector },
+        ],
+      }),
+      ...(app.prefersOwnNode && {
+        affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: apart } },
+      }),
+    },
+  };
+}
+
+/** The owner reference of a workload's pods. */
+export function ownerOf({ name, kind, revision }: App): object {
+  if (kind === 'Pod') return {};
+  if (kind === 'Deployment')
+    return controller('apps/v1', 'ReplicaSet', `${name}-${revision}`, `${name}-${revision}`);
+  return controller(kind === 'Job' ? 'batch/v1' : 'apps/v1', kind, name, name);
+}
+
+export interface Counts {
+  readonly current: number;
+  readonly old: number;
+  readonly ready: number;
+}
+
+/** A workload's controller, with its ReplicaSet, disruption budget and HPA. */
+export function controllersOf(
+  app: App,
+  { current, old, ready }: Counts,
+): { kind: string; metadata: object }[] {
+  const { name, kind, replicas, revision } = app;
+  if (kind === 'Pod') return [];
+  const metadata = { name, namespace: NAMESPACE, uid: name, generation: 1 };
+  const selector = { matchLabels: { app: name } };
+  const template = templateOf(app);
+  const status = {
+    ...{ observedGeneration: 1, replicas: current + old, updatedReplicas: current },
+    ...{ readyReplicas: ready, availableReplicas: ready, currentRevision: 'r1', updateRevision: 'r1' },
+  };
+  const annotations = { 'deployment.kubernetes.io/revision': `${revision}` };
+  const set = `${name}-${revision}`;
+  return [
+    {
+      apiVersion: kind === 'Job' ? 'batch/v1' : 'apps/v1',
+      ...{ kind, metadata: { ...metadata, annotations }, spec: { replicas, selector, template }, status },
+    },
+    kind === 'Deployment' && {
+      apiVersion: 'apps/v1',
+      kind: 'ReplicaSet',
+      metadata: { ...metadata, name: set, uid: set, annotations, ...controller('apps/v1', kind, name, name) },
+      spec: {
+        replicas: old > 0 ? current : replicas,
+        template,
+        selector: { matchLabels: template.metadata.labels },
+      },
+      status: { ...status, replicas: current },
+    },
+    app.hasBudget && {
+      ...{
+        apiVersion: 'policy/v1',
+        kind: 'PodDisruptionBudget',
+        metadata: { name, namespace: NAMESPACE },
+        spec: { selector, maxUnavailable: 1 },
+      },
+      status: {
+        ...{
+          observedGeneration: 1,
+          expectedPods: replicas,
+          currentHealthy: ready,
+          desiredHealthy: replicas - 1,
+        },
+        disruptionsAllowed: Math.max(0, ready - replicas + 1),
+      },
+    },
+    app.hasHpa && {
+      ...{
+        apiVersion: 'autoscaling/v2',
+        kind: 'HorizontalPodAutoscaler',
+        metadata: { name, namespace: NAMESPACE },
+      },
+      spec: { maxReplicas: 20, scaleTargetRef: { apiVersion: 'apps/v1', kind, name } },
+    },
+  ].filter((each) => typeof each === 'object');
+}
