@@ -116,7 +116,7 @@ export async function seen(
     }
     const collected = collectedFrom(source.list.items);
     if (collected.all('Node').length === 0)
-      throw new Failure(`${title}: the dump has no Nodes. Take a full one:\n  ${DUMP_COMMAND}`, 2);
+      throw new Failure(`${title}: the dump has no Nodes. Export the whole cluster:\n  ${DUMP_COMMAND}`, 2);
     const more = source.list.items.filter(({ apiVersion, kind }) => !kindNamed(`${apiVersion}`, `${kind}`));
     const cluster = read(collected, { ...given, partial: [...source.partial] }, title, more);
     return { ...cluster, nodeGroups: source.list.items.filter(describesNodeGroups) };
