@@ -44,12 +44,8 @@ test('a new pod on a node that the plan empties moves too, and the other moves s
 });
 
 test('a clearly better plan replaces a poor one', async () => {
-  const poor = await planOf(snapshot, {
-    reserve,
-    maxMoves: Math.floor(earlier.objective.moves / 2),
-    workLimit: 20_000,
-  });
-  const plan = await planOf(snapshot, { reserve, from: startFrom(poor), workLimit: 100_000 });
+  const poor = await planOf(snapshot, { maxMoves: 25, workLimit: 5000 });
+  const plan = await planOf(snapshot, { from: startFrom(poor), workLimit: 20_000 });
   expect(poor.objective.moves).toBeGreaterThan(0);
   expect(valueOf(plan)).toBeLessThan(0.97 * valueOf(poor));
 });

@@ -43,9 +43,9 @@ export const SHARES = {
     problem.surcharge === 0 && hasLocations(problem) && gapOf(problem, state) > REGIONS_GAP ? 0.4 : 0,
   pack({ problem }, state) {
     if (isCloseEnough(problem, state)) return 0;
-    // Where swaps follow, they make better use of half the work.
+    // Where swaps follow, they make better use of most of the work.
     if (!isProvable(problem) || isBeyondProvers(problem, state))
-      return 0.6 - (0.3 * swapWork(problem)) / SWAPS.most;
+      return 0.6 - (0.4 * swapWork(problem)) / SWAPS.most;
     // A small proof finds the best plan sooner than more packing would.
     return problem.movableReplicas <= 32 && proofShare(problem, state) === ALWAYS ? 0.02 : 0.25;
   },

@@ -145,15 +145,15 @@ export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04, margin
 
 /**
  * The work of the phase `swap`: `perGap` for the gap above `enoughGap`, up to a limit. That grows with the square of the
- * replicas to `most`, and falls to nothing between `fadesFrom` and `fadesTo` replicas, where one node hardly matters.
+ * replicas to `most`. From `fadesFrom` to `fadesTo` nodes it falls to nothing, because one node matters ever less.
  */
 export const SWAPS = {
-  perGap: 20_000_000,
+  perGap: 15_000_000,
   enoughGap: 0.01,
   perSquare: 100,
   most: 400_000,
-  fadesFrom: 400,
-  fadesTo: 1200,
+  fadesFrom: 20,
+  fadesTo: 60,
   /** It returns to the best plan so many times within its limit. */
   stages: 4,
   /** With a work limit of the user's, it ends after this many stages without a gain. */

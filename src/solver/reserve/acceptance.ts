@@ -20,10 +20,10 @@ interface Memo {
 }
 
 /**
- * The fewer nodes share the free room, the less one order says about the next. So a small cluster is tested in `most`
- * random orders, and a larger one in one order less for every `nodesPerOrder` nodes above `nodes`.
+ * The fewer nodes share the free room, the less one order says about the next. So the number of random orders is `runs`
+ * divided by the nodes, less `fewer`, and at most `most`.
  */
-const SHUFFLES = { most: 20, nodes: 24, nodesPerOrder: 6 };
+const SHUFFLES = { most: 20, runs: 800, fewer: 4 };
 
 const memos = new WeakMap<Reserve, Memo>();
 
@@ -43,8 +43,8 @@ export function requiredOrders(problem: ReservedProblem, scenario: Scenario): re
   const { start, orders } = memoOf(problem);
   if (!orders.has(lost)) {
     const before = lost < 0 ? podsOf(problem).growth : lossOf(problem.reserve, lost, start.residents[lost]);
-    const fewer = Math.max(0, Math.floor((start.nodes.length - SHUFFLES.nodes) / SHUFFLES.nodesPerOrder));
-    const seeds = Array.from({ length: SHUFFLES.most - fewer }, (_, seed) => seed);
+    const length = Math.min(SHUFFLES.most, Math.floor(SHUFFLES.runs / start.nodes.length) - SHUFFLES.fewer);
+    const seeds = Array.from({ length }, (_, seed) => seed);
     const unfavourable: Order[] = ['crowding', 'cautious', ...seeds];
     orders.set(
       lost,

@@ -66,6 +66,8 @@ export class Simulation {
   readonly nodes: number[];
   /** `replicasFitting` as of the last sorting, [node]. */
   readonly #emptiness: Float64Array;
+  /** No pod scores more than this on the node, as of the last sorting. It spares most comparisons, [node]. */
+  readonly #freeShare: Float64Array;
   #spare: readonly number[] = [];
   #evaluations: number;
   readonly #use: Float64Array;
@@ -93,6 +95,7 @@ export class Simulation {
     this.free = reserve.capacity.map((amount, at) => Math.max(0, amount - end.use[at]));
     this.taken = new Float64Array(this.free.length);
     this.#emptiness = new Float64Array(problem.nodes);
+    this.#freeShare = new Float64Array(problem.nodes);
     this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n]);
     ({ weight: this.#weight, ranking: this.#ranking } = podsOf(problem));
     this.#use = end.use;
@@ -111,7 +114,7 @@ export class Simulation {
     for (const node of this.#spare) nodes.splice(nodes.indexOf(node), 1);
     for (const node of spare) {
       const emptiness = this.#emptiness;
-      emptiness[node] = this.replicasFitting(node);
+      this.#measure(node);
       const at = nodes.findIndex((other) => (emptiness[other] - emptiness[node] || node - other) < 0);
       nodes.splice(at < 0 ? nodes.length : at, 0, node);
     }
@@ -167,7 +170,7 @@ export class Simulation {
   sortNodes(): void {
     const { nodes } = this;
     const emptiness = this.#emptiness;
-    for (const node of nodes) emptiness[node] = this.replicasFitting(node);
+    for (const node of nodes) this.#measure(node);
     if (nodes.length > FEW_TO_SORT) nodes.sort((a, b) => emptiness[b] - emptiness[a] || a - b);
     else
       for (let i = 1; i < nodes.length; i++) {
@@ -178,6 +181,15 @@ export class Simulation {
         nodes[at] = node;
       }
     this.#evaluations += (nodes.length > FEW_TO_SORT ? 10 : 3) * nodes.length;
+  }
+
+  #measure(node: number): void {
+    const { resources } = this.problem;
+    let share = 0;
+    for (let at = node * resources; at < (node + 1) * resources; at++)
+      if (this.#ranking[at] > 0) share += this.free[at] * this.#ranking[at];
+    this.#freeShare[node] = share;
+    this.#emptiness[node] = this.replicasFitting(node);
   }
 
   /** Mean replicas that fit on the node, counting the resources that it has. */
@@ -216,7 +228,7 @@ export class Simulation {
       for (let at = 0; at < before; at++) {
         const pod = queue[at];
         let node = this.#choose(pod, lost, order);
-        if (node < 0 && makeRoom) node = makeRoom(pod, this.#filterOf(pod, lost));
+        if (node < 0 && makeRoom) node = this.#withRoomMade(pod, lost, makeRoom);
         if (node < 0) queue[waiting++] = pod;
         else {
           this.#take(pod, node, 1);
@@ -236,12 +248,8 @@ export class Simulation {
 
   /** False only if no order and no choice of nodes binds all pods. A search that takes too long says yes. */
   mayBind({ lost, pods }: Scenario): boolean {
-    const { resources, demand, reserve } = this.problem;
+    const { reserve } = this.problem;
     const limit = this.#evaluations + MOST_EXHAUSTIVE;
-    const fits = ({ workload }: Pod, node: number): boolean =>
-      demand
-        .subarray(workload * resources, (workload + 1) * resources)
-        .every((amount, k) => amount <= this.free[node * resources + k] - this.taken[node * resources + k]);
     // The order matters only to rules about other pods.
     const isOrdered = pods.some(({ workload }) => reserve.filters[workload].length > 0);
     const bind = (waiting: readonly Pod[]): boolean =>
@@ -251,7 +259,7 @@ export class Simulation {
         const allows = this.#filterOf(pod, lost);
         this.#evaluations += 50 + 10 * this.nodes.length;
         return this.nodes
-          .filter((node) => fits(pod, node) && allows(node))
+          .filter((node) => this.#shareLeft(pod.workload, node) >= 0 && allows(node))
           .some((node) => {
             this.#take(pod, node, 1);
             const isBound = bind(waiting.toSpliced(waiting.lastIndexOf(pod), 1));
@@ -292,21 +300,26 @@ export class Simulation {
   }
 
   #choose(pod: Pod, lost: number, order: Order): number {
+    return followsScheduler(order) ? this.#bestScored(pod, lost) : this.#byRoom(pod, lost, order === 'tight');
+  }
+
+  /** The node with the largest share that stays free, less the weight of the workload's replicas in its zone. */
+  #bestScored({ workload, leastShare, allowed }: Pod, lost: number): number {
     const { nodes } = this;
-    const { workload, leastShare, allowed } = pod;
+    const { location, reserve } = this.problem;
     const emptiness = this.#emptiness;
-    const isScored = followsScheduler(order);
-    const sign = order === 'tight' ? -1 : 1;
-    const isFiltered = this.problem.reserve.filters[workload].length > 0;
+    const inZone = this.#inZone;
+    const zones = this.#zones;
+    const isFiltered = reserve.filters[workload].length > 0;
     let best = -1;
     let bestScore = Number.NEGATIVE_INFINITY;
     let i = 0;
-    for (; i < nodes.length && (best < 0 || i < COMPARED || sign < 0); i++) {
+    for (; i < nodes.length && (best < 0 || i < COMPARED); i++) {
       const node = nodes[i];
-      if (emptiness[node] < leastShare || (!isScored && sign > 0 && emptiness[node] <= bestScore)) break;
-      if (node === lost || allowed[node] !== 1) continue;
-      let score = this.#schedulerScore(workload, node);
-      if (!isScored && score > Number.NEGATIVE_INFINITY) score = sign * this.replicasFitting(node);
+      if (emptiness[node] < leastShare) break;
+      let score = zones > 0 ? -REPLICA_IN_ZONE * inZone[workload * zones + location[node]] : 0;
+      if (score + this.#freeShare[node] <= bestScore || node === lost || allowed[node] !== 1) continue;
+      score += this.#shareLeft(workload, node);
       if (score <= bestScore || (isFiltered && !this.#counts.allows(workload, node))) continue;
       best = node;
       bestScore = score;
@@ -315,18 +328,44 @@ export class Simulation {
     return best;
   }
 
-  /** The share of the node that stays free, less the weight of the workload's replicas in its zone. −∞ if the pod does not fit. */
-  #schedulerScore(workload: number, node: number): number {
-    const { resources, demand, location } = this.problem;
-    let score = 0;
-    for (let k = 0, at = node * resources; k < resources; k++, at++) {
-      const left = this.free[at] - this.taken[at] - demand[workload * resources + k];
-      if (left < 0) return Number.NEGATIVE_INFINITY;
-      if (this.#ranking[at] > 0) score += left * this.#ranking[at];
+  /** The emptiest node that takes the pod, or the fullest. */
+  #byRoom({ workload, leastShare, allowed }: Pod, lost: number, isTight: boolean): number {
+    const { nodes } = this;
+    const emptiness = this.#emptiness;
+    let best = -1;
+    let bestScore = Number.NEGATIVE_INFINITY;
+    let i = 0;
+    for (; i < nodes.length && (best < 0 || i < COMPARED || isTight); i++) {
+      const node = nodes[i];
+      if (emptiness[node] < leastShare || (!isTight && emptiness[node] <= bestScore)) break;
+      if (node === lost || allowed[node] !== 1 || this.#shareLeft(workload, node) < 0) continue;
+      const score = isTight ? -this.replicasFitting(node) : this.replicasFitting(node);
+      if (score <= bestScore || !this.#counts.allows(workload, node)) continue;
+      best = node;
+      bestScore = score;
     }
-    return this.#zones > 0
-      ? score - REPLICA_IN_ZONE * this.#inZone[workload * this.#zones + location[node]]
-      : score;
+    this.#evaluations += (this.problem.reserve.filters[workload].length > 0 ? 36 : 16) + i;
+    return best;
+  }
+
+  /** The share of the node that stays free with one more pod. −∞ if the pod does not fit. */
+  #shareLeft(workload: number, node: number): number {
+    const { resources, demand } = this.problem;
+    const { free, taken } = this;
+    const ranking = this.#ranking;
+    let share = 0;
+    for (let k = 0, at = node * resources; k < resources; k++, at++) {
+      const left = free[at] - taken[at] - demand[workload * resources + k];
+      if (left < 0) return Number.NEGATIVE_INFINITY;
+      if (ranking[at] > 0) share += left * ranking[at];
+    }
+    return share;
+  }
+
+  #withRoomMade(pod: Pod, lost: number, makeRoom: MakeRoom): number {
+    const node = makeRoom(pod, this.#filterOf(pod, lost));
+    if (node >= 0) this.#freeShare[node] = Number.POSITIVE_INFINITY;
+    return node;
   }
 
   #filterOf({ workload, allowed }: Pod, lost: number): (node: number) => boolean {

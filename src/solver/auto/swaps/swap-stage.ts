@@ -31,7 +31,8 @@ const MOST_RETESTS = 2;
 export function swapWork(problem: Problem): number {
   if (!hasReserve(problem) || hasLatencyLimits(problem) || problem.communication) return 0;
   const replicas = problem.movableReplicas;
-  const fading = Math.min(1, (SWAPS.fadesTo - replicas) / (SWAPS.fadesTo - SWAPS.fadesFrom));
+  const nodes = new Set(problem.groupNode).size;
+  const fading = Math.min(1, (SWAPS.fadesTo - nodes) / (SWAPS.fadesTo - SWAPS.fadesFrom));
   return Math.max(0, fading) * Math.min(SWAPS.most, SWAPS.perSquare * replicas * replicas);
 }
 
