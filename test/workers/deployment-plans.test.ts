@@ -369,14 +369,16 @@ test('a plan made in the meantime does not block a claim', async () => {
 });
 
 test('a plan starts from the last one, and an unchanged snapshot gives the same request', async () => {
-  const { ask, plan } = await start();
-  const next = async () =>
+  const [kept, fresh] = [await start(), await start()];
+  const next = async ({ ask, plan } = kept) =>
     (await (await ask('GET', `/plans/${(await plan()).id}`)).json<{ plan: Plan }>()).plan;
   const first = await next();
   expect((await next()).questionDigest).toBe(first.questionDigest);
-  await ask('PUT', '/snapshot', grown);
-  const later = await next();
-  expect([first.options.from, later.options.from?.moves.length]).toEqual([undefined, first.objective.moves]);
+  for (const { ask } of [kept, fresh]) await ask('PUT', '/snapshot', grown);
+  const [later, cold] = [await next(), await next(fresh)];
   expect(later.placement).toEqual(first.placement);
+  expect(later.questionDigest).not.toBe(cold.questionDigest);
+  // An agent of an earlier release could not parse the option `from`.
+  expect(later.options).toEqual(cold.options);
   expect((await next()).questionDigest).toBe(later.questionDigest);
 });

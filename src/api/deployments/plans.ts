@@ -2,6 +2,7 @@ import type { OpenAPIHono } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { latestQuestion, planDeployment } from '../../jobs/plan-deployment.ts';
 import type { InputErrors } from '../../model/input-error.ts';
+import type { Plan } from '../../model/plan.ts';
 import { deploymentPlan, listPlans } from '../../store/deployment-plans.ts';
 import { deploymentText } from '../../store/deployments.ts';
 import { drawId } from '../../store/draw-id.ts';
@@ -128,12 +129,22 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       const { deployment, plan } = await findPlan(context);
       const json = await deploymentText(storeOf(context), deployment.id, plan.id);
       const shown = JSON.stringify(planShown(plan, deployment, service.now()));
-      // The plan is sent as it is stored, unparsed.
-      return context.body(json === null ? shown : `${shown.slice(0, -1)},"plan":${json}}`, 200, {
-        'Content-Type': 'application/json',
-      });
+      return context.body(
+        json === null ? shown : `${shown.slice(0, -1)},"plan":${withoutStart(json)}}`,
+        200,
+        {
+          'Content-Type': 'application/json',
+        },
+      );
     },
   );
+}
+
+/** Agents of earlier releases refuse a plan with an option that they do not know. Any other plan stays unparsed. */
+function withoutStart(json: string): string {
+  if (!json.includes('"from":{')) return json;
+  const plan: Plan = JSON.parse(json);
+  return JSON.stringify({ ...plan, options: { ...plan.options, from: undefined } });
 }
 
 async function postPlan(context: Context<AppEnv>, service: Service): Promise<Response> {
