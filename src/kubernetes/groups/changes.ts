@@ -1,12 +1,14 @@
 import { openedIn } from '../../model/options/openable.ts';
+import { isInPool } from '../../model/options/pools.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import type { CAPACITY_TYPES } from '../../model/scheduling/spot.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
+import type { Node, Snapshot } from '../../model/snapshot.ts';
 import { LABELS } from '../pins/annotations.ts';
+import { sizeAfter } from './minimums.ts';
 import { NODE_POOL } from './node-pool.ts';
-import { groupOfNode } from './templates.ts';
+import { GROUP_LABELS, groupOfNode } from './templates.ts';
 
 /** The nodes of one type, zone and purchase option in a node group. */
 export interface NodeGroupChange {
@@ -19,6 +21,11 @@ export interface NodeGroupChange {
   readonly capacityType: (typeof CAPACITY_TYPES)[number];
   readonly before: number;
   readonly after: number;
+  /** For `create`: the other labels that pods select, and the taints as `key=value:effect`. */
+  readonly labels?: Record<string, string>;
+  readonly taints?: string[];
+  /** The group's minimum size must first be lowered to this. */
+  readonly minimum?: number;
 }
 
 /**
@@ -38,6 +45,12 @@ export function nodeGroupChanges(
       return node ? { node, before: 0, after: 1 } : [];
     }),
   ];
+  const nodesWith = (before: number, after: number) =>
+    all.filter((each) => each.before === before && each.after === after).map(({ node }) => node);
+  const sorted = { staying: nodesWith(1, 1), removed: nodesWith(1, 0), opened: nodesWith(0, 1) };
+  const undersized = (plan.options.pools ?? [])
+    .map((pool) => ({ ...pool, size: sizeAfter(pool, sorted) }))
+    .filter(({ size, minimum }) => size < minimum);
   const changes = new Map<string, NodeGroupChange>();
   for (const { node, before, after } of all) {
     const labels = new Map(Object.entries(node.labels ?? {}));
@@ -51,12 +64,18 @@ export function nodeGroupChanges(
       capacityType: node.capacityType ?? 'on-demand',
     };
     const key = JSON.stringify(Object.values(identity));
-    const sum = changes.get(key) ?? { action: before ? 'resize' : 'create', before: 0, after: 0 };
+    const sum = changes.get(key) ?? {
+      ...(before ? { action: 'resize' as const } : { action: 'create' as const, ...settingsOf(node) }),
+      ...{ before: 0, after: 0 },
+    };
+    const minimum =
+      after < before ? undersized.find(({ selector }) => isInPool(selector, node))?.size : undefined;
     changes.set(key, {
       ...identity,
-      action: sum.action,
+      ...sum,
       before: sum.before + before,
       after: sum.after + after,
+      ...(minimum !== undefined && { minimum }),
     });
   }
   const shrinks = ({ before, after }: NodeGroupChange): number => Number(after < before);
@@ -64,4 +83,22 @@ export function nodeGroupChanges(
     .filter(([, { before, after }]) => before !== after)
     .sort(([a, x], [b, y]) => shrinks(x) - shrinks(y) || byName(a, b))
     .map(([, change]) => change);
+}
+
+/** Labels that the platform sets by itself. */
+const PLATFORM_LABEL = /^([^/]*\.)?(kubernetes|k8s)\.io\/|^eks\.amazonaws\.com\/|^karpenter\./;
+
+function settingsOf({
+  labels = {},
+  taints = [],
+}: Pick<Node, 'labels' | 'taints'>): Pick<NodeGroupChange, 'labels' | 'taints'> {
+  const own = Object.entries(labels).filter(
+    ([key]) => !GROUP_LABELS.includes(key) && !PLATFORM_LABEL.test(key),
+  );
+  return {
+    ...(own.length > 0 && { labels: Object.fromEntries(own) }),
+    ...(taints.length > 0 && {
+      taints: taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`),
+    }),
+  };
 }

@@ -92,6 +92,12 @@ const NodeGroupChange = z
     capacityType: z.string(),
     before: z.int(),
     after: z.int(),
+    labels: z
+      .record(z.string(), z.string())
+      .optional()
+      .describe('For `create`: the labels that pods select, without those of the platform.'),
+    taints: z.array(z.string()).optional().describe('For `create`: its taints, as `key=value:effect`.'),
+    minimum: z.int().optional().describe("The group's minimum size must first be lowered to this."),
   })
   .meta({
     id: 'NodeGroupChange',

@@ -1,7 +1,7 @@
 import { readableUnits, resourceUnits } from '../../model/quantity.ts';
 import { counted } from '../../model/values/counted.ts';
 import { oneLine } from '../../network/drawing.ts';
-import type { Report, ReportNode, Step } from './format.ts';
+import type { GroupChange, Report, ReportNode, Step } from './format.ts';
 import { inWordsOf } from './reader.ts';
 import { addedBy } from './steps.ts';
 import {
@@ -9,7 +9,6 @@ import {
   findingsOf,
   formatAmount,
   freesText,
-  groupChangeText,
   groupTitle,
   isLikelyMistake,
   percent,
@@ -51,6 +50,27 @@ function section(title: string, lines: string[], budget: number, head = '', isOp
   const rest =
     shown.length < lines.length ? `\n\nAnd ${lines.length - shown.length} more. \`-o html\` lists all.` : '';
   return `<details${isOpen ? ' open' : ''}><summary>${title} (${lines.length})</summary>\n\n${head}${shown.join('\n')}${rest}\n\n</details>`;
+}
+
+/** One row for each group and instance type, as Terraform and eksctl configure them. */
+function groupRows(changes: readonly GroupChange[]): string[] {
+  const codes = (texts: readonly string[]): string => texts.map(code).join(', ');
+  const byType = Map.groupBy(changes, (each) =>
+    JSON.stringify([each.action, each.group, each.instanceType, each.capacityType]),
+  );
+  return Array.from(byType.values(), (zones) => {
+    const [{ action, group, instanceType = '', capacityType, labels = {}, taints = [] }] = zones;
+    return row(
+      action === 'create' ? `New${group ? `, like ${code(group)}` : ''}` : codes(group ? [group] : []),
+      `${instanceType && code(instanceType)}${capacityType === 'spot' ? ', spot' : ''}`,
+      zones
+        .map(({ zone, before, after }) => `${zone ? `${code(zone)}: ` : ''}${before} to ${after}`)
+        .join(', '),
+      codes(Object.entries(labels).map((label) => label.join('='))),
+      codes(taints),
+      zones.find(({ minimum }) => minimum !== undefined)?.minimum ?? '',
+    );
+  });
 }
 
 function stepRow(
@@ -147,8 +167,9 @@ export function markdownReport(report: Report): string {
     ].map(({ title, groupChanges = [] }) =>
       section(
         `Node groups to create or resize${title && ` for ${title.toLowerCase()}`}`,
-        groupChanges.map((change) => `- ${code(groupChangeText(change))}`),
+        groupRows(groupChanges),
         BUDGET.text / 2,
+        header('Group', 'Type', 'Size by zone', 'Labels', 'Taints', 'Lower the minimum to'),
       ),
     ),
     section(

@@ -398,11 +398,12 @@ export function groupChangeText({
   capacityType,
   before,
   after,
+  minimum,
 }: GroupChange): string {
   const nodes = `${capacityType === 'spot' ? 'spot ' : ''}${instanceType ?? 'nodes'}${zone ? ` in ${zone}` : ''}`;
   return action === 'create'
     ? `create ${after} ${nodes}${group ? `, like ${group}` : ''}`
-    : `resize ${group ? `${group}: ` : ''}${nodes} from ${before} to ${after}`;
+    : `resize ${group ? `${group}: ` : ''}${nodes} from ${before} to ${after}${minimum === undefined ? '' : `, after lowering its minimum to ${minimum}`}`;
 }
 
 export function requestChangeText({ namespace, name, requests, targets }: RequestChange): string {

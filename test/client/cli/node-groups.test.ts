@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { RESOURCES } from '../../../client/cluster/resources.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
+import { groupChangeText } from '../../../src/planning/report/wording.ts';
 import { machine } from '../../kubernetes/machines.ts';
 import { controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { served } from '../served.ts';
@@ -141,6 +142,30 @@ test('the first step that opens nodes says so, when instance types alone save no
       requires: 'Create the node groups, or give apply a command that adds a node (--open).',
     },
   ]);
-  for (const format of ['wide', 'markdown'])
-    expect((await restow('plan', dump, '-o', format)).text).toContain('create 1 c6a.large in zone-a');
+  expect((await restow('plan', dump, '-o', 'wide')).text).toContain('create 1 c6a.large in zone-a');
+  expect((await restow('plan', dump, '-o', 'markdown')).text).toContain(
+    '| New, like `shop` | `c6a.large` | `zone-a`: 0 to 1 |',
+  );
+});
+
+test("a new group does not count toward the old one's minimum, and has its labels and taints", async () => {
+  const taints = [{ key: 'team', value: 'shop', effect: 'NoSchedule' }];
+  const large = machine('n1', 'r6i.4xlarge', { [GROUP]: 'shop', team: 'shop' });
+  const spec = { nodeSelector: { team: 'shop' }, tolerations: [{ operator: 'Exists' }] };
+  const dump = file(
+    list({ ...large, spec: { ...(large['spec'] as object), taints } }, deployment('web', ['n1'], { spec })),
+  );
+  const { groupChanges = [] } = await report(
+    dump,
+    '--catalog',
+    '--pool',
+    `${GROUP}=shop:1`,
+    '--reserve',
+    'none',
+  );
+  expect(groupChanges).toMatchObject([
+    { action: 'create', labels: { team: 'shop' }, taints: ['team=shop:NoSchedule'] },
+    { action: 'resize', minimum: 0 },
+  ]);
+  expect(groupChangeText(groupChanges[1])).toContain('from 1 to 0, after lowering its minimum to 0');
 });
