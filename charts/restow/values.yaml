@@ -54,8 +54,8 @@ agent:
       interval: 5m
       # A plan must save this much per hour: an amount, or a share of the bill.
       minimumSaving: 1%
-      # Nodes are removed once capacity has been spare for this long: 2m beside an autoscaler, and otherwise 10m.
-      # surplusFor: 10m
+      # Nodes are removed once capacity has been spare for this long. Beside an autoscaler, set 2m to go first.
+      surplusFor: 10m
       # A workload that has moved stays in place for this long.
       cooldown: 1h
       # The agent holds while a larger share of the nodes is not Ready.

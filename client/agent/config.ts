@@ -143,14 +143,8 @@ export const DEFAULT_POLICY = {
   workLimit: 5_000_000,
 } as const;
 
-/**
- * Beside an autoscaler, the agent must go first, and a node that it removes too early is soon replaced. A run also
- * suspends the autoscaler, so it leaves the wait for Jobs and rollouts to later cycles.
- */
-const BESIDE_AUTOSCALER = {
-  policy: { surplusFor: '2m' },
-  terms: { timeouts: { drain: 30_000 } },
-} as const;
+/** A run suspends the autoscaler, so it leaves the wait for Jobs and rollouts to later cycles. */
+const DRAIN_BESIDE_AUTOSCALER_MS = 30_000;
 
 /** @throws Failure that names all errors, each with its place */
 function readConfig(file: string): { config: Config; settings: Split<PlanningSettings> } {
@@ -186,7 +180,6 @@ export function agentConfig(file: string): AgentConfig {
     ...oneOffConflicts(config.planning),
   ];
   if (conflicts.length > 0) throw new Failure(conflicts.map((line) => `${file}: ${line}`).join('\n'), 2);
-  const beside = mode === 'automatic' && emptied ? BESIDE_AUTOSCALER : undefined;
   const {
     windows,
     soak,
@@ -205,7 +198,6 @@ export function agentConfig(file: string): AgentConfig {
     ...limits
   } = {
     ...DEFAULT_POLICY,
-    ...beside?.policy,
     ...config.policy,
   };
   const { window, ...usage } = config.usage ?? {};
@@ -242,7 +234,7 @@ export function agentConfig(file: string): AgentConfig {
       ...(soak !== undefined && { soak: milliseconds(soak) }),
       ...(open && { open }),
       ...(emptied && { emptied }),
-      ...beside?.terms,
+      ...(mode === 'automatic' && emptied && { timeouts: { drain: DRAIN_BESIDE_AUTOSCALER_MS } }),
       ...(removalTimeout !== undefined && { removalTimeout: milliseconds(removalTimeout) }),
     },
     ...(warnings.length > 0 && { warnings }),

@@ -15,10 +15,6 @@ import { Clock } from './clock.ts';
 /** A hundredth of the default, so that a week takes seconds. */
 export const WORK_LIMIT = 50_000;
 const CHART = parse(readFileSync(join(import.meta.dirname, '../../charts/restow/values.yaml'), 'utf8'));
-/** The chart's policy, without the values that it leaves to the agent. */
-const CHART_POLICY = Object.fromEntries(
-  Object.entries(CHART.agent.config.policy).filter(([, value]) => value !== null),
-);
 
 export const clock = new Clock();
 let solving = 0;
@@ -59,7 +55,13 @@ export class SimulatedAgent {
   ) {
     this.#store = store;
     this.#say = say;
-    const policy = { ...CHART_POLICY, namespaces: ['*'], workLimit: WORK_LIMIT, ...config.policy };
+    const policy = {
+      ...CHART.agent.config.policy,
+      namespaces: ['*'],
+      adopt: true,
+      workLimit: WORK_LIMIT,
+      ...config.policy,
+    };
     writeFileSync(join(this.#folder, 'agent.json'), JSON.stringify({ ...config, policy }));
     const context = { name: 'model', context: { cluster: 'model', user: 'model' } };
     const clusters = [{ name: 'model', cluster: { server: 'http://model.invalid' } }];

@@ -260,8 +260,8 @@ test.each([
   expect(/JobsEnding[\s\S]*Cordoned until their Jobs end: a/.test(text)).toBe(expected.length > 0);
 });
 
-test('beside an autoscaler the wait is short, and the next cycle comes at its end', async () => {
-  const { text } = await cycle(SHOP, {}, {}, 'automatic', { emptied: 'cluster-autoscaler' });
+test('the next cycle comes at the end of a short wait', async () => {
+  const { text } = await cycle(SHOP, { surplusFor: '2m' });
   expect(text).toMatch(/plans again in (2m|1m \d+s); the wait ends in \1/);
 });
 
