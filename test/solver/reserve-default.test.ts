@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { withDefaults } from '../../src/model/options/defaults.ts';
 import { prepareCluster } from '../../src/planning/prepare.ts';
+import { deployment } from '../kubernetes/objects.ts';
 
 function snapshotOf(labels: Record<string, Record<string, string>>, ...others: object[]) {
   const nodes = Object.entries(labels).map(([name, own]) => ({
@@ -35,7 +36,9 @@ test('groups that an autoscaler grows have no default reserve', () => {
     data: { status: 'nodeGroups:\n- name: aks-web-123-vmss\n  health:\n    minSize: 0\n' },
   };
   const karpenter = { 'karpenter.sh/nodepool': 'default' };
-  const mixed = snapshotOf({ a: { agentpool: 'web' }, b: { agentpool: 'system' }, c: karpenter }, status);
+  const dns = deployment('dns', ['b'], { spec: { nodeSelector: { agentpool: 'system' } } });
+  const labels = { a: { agentpool: 'web' }, b: { agentpool: 'system' }, c: karpenter };
+  const mixed = snapshotOf(labels, status, ...dns);
   expect(withDefaults(mixed, {}).reserve).toEqual({ rollouts: true, nodeLoss: true, nodes: ['b'] });
   expect(withDefaults(snapshotOf({ c: karpenter }), {}).reserve).toBeUndefined();
 });
