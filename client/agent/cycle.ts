@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { billOf as billOfPlan } from '../../src/model/bill/statement.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
+import { startFrom } from '../../src/model/options/from.ts';
 import { resolveMinimumSaving } from '../../src/model/options/minimum-saving.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
@@ -58,7 +59,7 @@ export class PlanningCycle {
   readonly #planning: Planning;
   readonly #ledger: Ledger;
   readonly #say: (line: string) => void;
-  readonly #plans = new Map<string, Plan>();
+  readonly #plans = new Map<string, { question: string; plan: Plan }>();
   #report: { digest: string; next: number; figures: NonNullable<Figures['report']> } | undefined;
   #said = new Set<string>();
   #waitEnds: number | undefined;
@@ -255,9 +256,13 @@ export class PlanningCycle {
 
   async #cached(request: PlanRequest, signal: AbortSignal): Promise<Plan> {
     const digest = digestOf(request);
-    const plan = this.#plans.get(digest) ?? (await solve(request, signal));
+    // The limit on moves follows the number of replicas, and asks no other question.
+    const question = JSON.stringify({ ...request.options, maxMoves: undefined });
+    const earlier = [...this.#plans.values()].findLast((known) => known.question === question)?.plan;
+    const options = { ...request.options, ...(earlier?.slots.length && { from: startFrom(earlier) }) };
+    const plan = this.#plans.get(digest)?.plan ?? (await solve({ ...request, options }, signal));
     this.#plans.delete(digest);
-    this.#plans.set(digest, plan);
+    this.#plans.set(digest, { question, plan });
     for (const old of [...this.#plans.keys()].slice(0, -CACHED_PLANS)) this.#plans.delete(old);
     return plan;
   }

@@ -288,3 +288,24 @@ test('no run starts while the Cluster Autoscaler has an emptied node to remove',
   });
   expect([due, text]).toEqual([undefined, expect.stringMatching(/AwaitingRemoval: .* remove d/)]);
 });
+
+test('a changed cluster is planned from the last plan, and an unchanged one not at all', async () => {
+  const file = join(folder, 'agent.json');
+  writeFileSync(
+    file,
+    JSON.stringify({ mode: 'automatic', policy: { namespaces: ['*'], workLimit: 20_000 } }),
+  );
+  const config = agentConfig(file);
+  const quiet = () => undefined;
+  const ledger = { kind: 'ConfigMap', metadata: { name: 'restow-agent', namespace: 'restow-system' } };
+  const { kube } = new MemoryKube({ ...ledger, data: { ledger: '{}' } });
+  const planning = new PlanningCycle(kube, config, config.planning as Planning, quiet, false);
+  const asked = vi.spyOn(embedded, 'plan');
+  onTestFinished(() => asked.mockRestore());
+  const grown = [...SHOP, ...deployment('worker', ['b'])];
+  for (const objects of [SHOP, SHOP, grown]) {
+    const view = await viewCluster(new MemoryKube(...objects).kube, config, quiet);
+    await planning.run(view, Date.now(), new AbortController().signal);
+  }
+  expect(asked.mock.calls.map(([{ options }]) => 'from' in options)).toEqual([false, true]);
+});
