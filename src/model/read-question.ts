@@ -67,7 +67,7 @@ export function questionErrors(body: unknown, required: readonly string[], optio
 }
 
 /** The options, with a whole plan in `from` reduced to what the search needs. */
-function withStart(options: unknown, errors: ErrorList): unknown {
+export function withStart(options: unknown, errors: ErrorList): unknown {
   const from = field(options, 'from');
   if (field(from, 'slots') === undefined) return options;
   checkPlan(from, [], errors);

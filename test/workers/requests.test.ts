@@ -180,6 +180,23 @@ test.each([
   expect((await ROUTES['plans'](asJson({ objects: dump, ...fields }, query))).options).toMatchObject(options);
 });
 
+test('a saved plan is accepted as `from` beside a dump', async () => {
+  const from = await ROUTES['plans'](asJson({ objects: dump }));
+  for (const sent of [
+    asJson({ objects: dump, from }),
+    asJson({ objects: dump, options: { from } }),
+    asForm({ dump: JSON.stringify(dump), from: JSON.stringify(from) }),
+  ])
+    expect((await ROUTES['plans'](sent)).options.from?.moves).toHaveLength(from.objective.moves);
+  const broken = await send('POST', 'plans', asJson({ objects: dump, from: { slots: 3 } }));
+  expect([broken.status, await broken.text()]).toEqual([422, expect.stringContaining('/from/slots')]);
+});
+
+test('no step and some step contradict each other', async () => {
+  const answer = await send('POST', 'reports', asJson({ objects: dump }, 'steps=none,spot'));
+  expect([answer.status, await answer.text()]).toEqual([422, expect.stringContaining('cannot be combined')]);
+});
+
 test("a settings file's paths are replaced by parts, and its URLs are named as ignored", async () => {
   const config = 'prices: prices.csv\nprometheus: http://prometheus.invalid\nusage: {window: 7d}';
   const prices = JSON.stringify({ nodePrices: { a: 7, b: 7, c: 7 } });

@@ -7,6 +7,7 @@ import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { ErrorList } from '../../model/input/error-list.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import type { Options } from '../../model/options.ts';
+import { withStart } from '../../model/read-question.ts';
 import { isSame, overridden, readSettingsFile, splitOptions } from '../../planning/settings/combine.ts';
 import { fromText } from '../../planning/settings/text.ts';
 import { invalid, validate } from '../http/body.ts';
@@ -32,7 +33,9 @@ export interface Combined {
 /** @returns a function that combines a body's fields with the query's texts. It throws RequestProblem. */
 export function settingsReader(texts: Fields): (body: JsonRecord, query: JsonRecord) => Combined {
   const check = fieldsOf(z.strictObject(texts));
-  return ({ config, options: own = {}, ...body }, { options: json, ...parameters }) => {
+  return (given, { options: json, ...parameters }) => {
+    const { config, options: nested = {}, ...body } = withEarlierPlan(given, []) as JsonRecord;
+    const own = withEarlierPlan(nested, ['options']);
     const named = Object.entries(body).filter(
       ([name]) => Object.hasOwn(texts, name) && !READ_LATER.has(name),
     );
@@ -56,6 +59,13 @@ export function settingsReader(texts: Fields): (body: JsonRecord, query: JsonRec
     const pins = unpin !== undefined && { unpin: [fields['unpin'] ?? [], unpin].flat() };
     return withFile(config, { ...fields, ...changed, ...pins }, all);
   };
+}
+
+/** A whole plan in `from` is reduced first, because the settings' schemas know only its short form. */
+function withEarlierPlan(settings: unknown, path: readonly string[]): unknown {
+  const errors = new ErrorList([...path, 'from']);
+  const result = withStart(settings, errors);
+  return errors.total === 0 ? result : validate(settings, () => inDocumentOrder(settings, '', [errors]));
 }
 
 function split(settings: JsonRecord): JsonRecord & { options: Options } {

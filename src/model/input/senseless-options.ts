@@ -55,6 +55,8 @@ export function contradictions(options: Options, errors: ErrorList, snapshot: un
       'contradiction',
       () => 'cannot be combined with "makeRoom", which has its own objective',
     );
+  if (options.steps?.includes('none') && options.steps.some((step) => step !== 'none'))
+    errors.add(['steps'], 'contradiction', () => '"none" cannot be combined with a step');
   if (maxDowntime > 0 && !allowRecreate && (restarts ?? 'none') === 'none') {
     errors.add(['maxDowntime'], 'contradiction', () => 'a value above 0 requires "allowRecreate"');
   }
