@@ -173,7 +173,8 @@ function blockerText({ blockers, steps, currency, plan, nodesToRemove: removed }
     .sort((a, b) => Number(b.alone?.monthlyCost) - Number(a.alone?.monthlyCost));
   if (best) {
     const names = someOf(best.workloads.length > 0 ? best.workloads : best.nodes, 30);
-    return `Blocked by ${names} (${best.cause}): ${best.remedy}. That ${freesText(best, currency)}.`;
+    const restarts = best.flags.includes('--allow-recreate') ? ', and allow restarts' : '';
+    return `Blocked by ${names} (${best.cause}): ${best.remedy}${restarts}. That ${freesText(best, currency)}.`;
   }
   const isStuck = removed.length === 0 && !steps.some(({ status }) => status === 'saves');
   return (

@@ -16,7 +16,13 @@ export function showsMissingPods(sign: string): boolean {
 export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): string[] {
   if (!dump.has('Pod')) return [NO_PODS];
   const missing = [...referencedKinds(dump, pods)].filter((kind) => !dump.has(kind)).sort();
-  const namespaces = new Set(dump.all('Pod').map(({ namespace }) => namespace));
+  // The pods of added manifests, which no scheduler has seen, say nothing about the dump.
+  const seen = dump
+    .all('Pod')
+    .filter(
+      ({ claimed: { raw } }) => recordAt(raw, 'spec')['nodeName'] || recordAt(raw, 'status')['conditions'],
+    );
+  const namespaces = new Set(seen.map(({ namespace }) => namespace));
   const unseen = new Set(
     [...dump.all('Deployment'), ...dump.all('StatefulSet'), ...dump.all('ReplicaSet')]
       .filter(

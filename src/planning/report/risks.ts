@@ -3,7 +3,7 @@
 import { isReplicatedOnly } from '../../model/options/restarts.ts';
 import type { Move, Plan } from '../../model/plan.ts';
 import { countReplicas } from '../../model/replicas/placement.ts';
-import { refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { ownerKey } from '../rebind.ts';
 import type { Solved } from '../solve-request.ts';
@@ -12,7 +12,7 @@ import { CHANGE, WHAT_IF } from '../what-if.ts';
 import { TIGHT_PACKING } from './advice.ts';
 import type { Effects, Report, ReportWarning, Risk, StepId } from './format.ts';
 import { failingText } from './resilience.ts';
-import { STEPS } from './step-rules.ts';
+import { STEPS, wipingMoves } from './step-rules.ts';
 import { isLikelyMistake, sameWarnings, someOf } from './wording.ts';
 
 /** Characters for the names in one risk. */
@@ -54,18 +54,6 @@ export function isSetback({ code }: ReportWarning): boolean {
 
 function movesOf({ slots }: Plan): Move[] {
   return slots.flatMap(({ moves }) => moves);
-}
-
-/** The moves that lose emptyDir data. */
-function wipingMoves({ warnings = [], alternatives, workloads }: Snapshot, plan: Plan): Move[] {
-  const owners = new Set(
-    [
-      ...warnings.filter(({ code }) => code === 'empty-dir').map(({ subject }) => subject),
-      ...(alternatives?.restartable ?? []).map((ref) => refKey(ref)),
-      ...workloads.filter(({ restarts }) => restarts).map(workloadKey),
-    ].map(ownerKey),
-  );
-  return movesOf(plan).filter(({ workload }) => owners.has(ownerKey(workload)));
 }
 
 export function effectsOf({ request, plan }: Solved): Effects {
@@ -133,7 +121,8 @@ export function risksOf(
     ...from('input', [
       [
         'partial-dump',
-        partial.length > 0 && `The dump looks partial, so remove no node yet. ${partial.join('. ')}.`,
+        partial.length > 0 &&
+          `The dump looks partial, so ${plan.options.makeRoom ? 'the nodes may have less room' : 'remove no node yet'}. ${partial.join('. ')}.`,
       ],
       ...entriesOf(relevant.filter(({ code }) => code === WHAT_IF)),
     ]),

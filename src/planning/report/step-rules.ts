@@ -4,10 +4,11 @@ import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { openedIn } from '../../model/options/openable.ts';
 import { restartGroups, restartsFor } from '../../model/options/restarts.ts';
-import type { Plan } from '../../model/plan.ts';
+import type { Move, Plan } from '../../model/plan.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { type Node, refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { ownerKey } from '../rebind.ts';
 import { permittedOffers, type Solve, type Solved } from '../solve-request.ts';
 import type { Step, StepId, StepOptions } from './format.ts';
 import { lacksUsage, rightSizeDetails, withFewestChanges } from './right-size.ts';
@@ -145,6 +146,7 @@ function losesScratch({ workloads }: Snapshot, plan?: Plan): boolean {
   return workloads.some((each) => each.restarts && (!plan || moved.has(workloadKey(each))));
 }
 
+/** The moved pods that only the step for restarts has unpinned. */
 function wipedPods(snapshot: Snapshot, plan: Plan): number {
   const restartable = new Set(snapshot.alternatives?.restartable?.map((ref) => refKey(ref)));
   // The step for replicated workloads names what these lose.
@@ -153,9 +155,21 @@ function wipedPods(snapshot: Snapshot, plan: Plan): number {
   return plan.slots.flatMap(({ moves }) => moves).filter(({ workload }) => restartable.has(workload)).length;
 }
 
+/** The moves that lose emptyDir data. */
+export function wipingMoves({ warnings = [], alternatives, workloads }: Snapshot, plan: Plan): Move[] {
+  const owners = new Set(
+    [
+      ...warnings.filter(({ code }) => code === 'empty-dir').map(({ subject }) => subject),
+      ...(alternatives?.restartable ?? []).map((ref) => refKey(ref)),
+      ...workloads.filter(({ restarts }) => restarts).map(workloadKey),
+    ].map(ownerKey),
+  );
+  return plan.slots.flatMap(({ moves }) => moves).filter(({ workload }) => owners.has(ownerKey(workload)));
+}
+
 function restartRisk({ snapshot }: PlanRequest, plan?: Plan): string {
   if (!plan) return 'Pods that cannot run twice are down while they move.';
-  const wiped = wipedPods(snapshot, plan);
+  const wiped = wipingMoves(snapshot, plan).length;
   if (wiped > 0 && plan.downtime === 0) return `emptyDir data is lost in ${counted(wiped, 'pods')}.`;
   const loss = wiped > 0 ? `, and emptyDir data is lost in ${counted(wiped, 'pods')}` : '';
   return `${counted(plan.downtime, 'pods')} ${plan.downtime === 1 ? 'is' : 'are'} briefly down${loss}.`;

@@ -221,6 +221,8 @@ test('partial dumps are refused or named, with the command for a full one', asyn
     text: expect.stringMatching(/^Nothing to save.*Next: the dump looks partial/),
     err: expect.stringContaining('remove no node yet. All pods are in the namespace kube-system.'),
   });
+  const [added] = deployment('fresh', ['big']);
+  expect((await restow('plan', system, '--add', file(added))).err).toContain('the nodes may have less room');
 });
 
 test('a large plan fits one screen, and -o wide lists every move', async () => {
