@@ -45,13 +45,10 @@ export function* resume(problem: Problem, state: State): Task<void> {
   const packing = new Packing(problem, replicasOf(problem), new Rng(state.random), options, replayed);
   const earlier = packing.node.slice();
   const [emptied, spare, pinned] = [new Set(from.emptied), new Set(from.spare), pinnedNodes(problem)];
-  for (const [node, name] of nodeNames.entries())
-    if (
-      (spare.has(name) && problem.reserve?.spareable[node]) ||
-      (problem.kept[node] && !problem.closed[node])
-    )
-      packing.setOpen(node, true);
-  const refilled = packing.open.members.filter((node) => emptied.has(nodeNames[node]));
+  for (const [node, isKept] of problem.kept.entries())
+    if (isKept && !problem.closed[node]) packing.setOpen(node, true);
+  // A spare node serves the reserve best when it is empty, so the pods that have arrived there leave too.
+  const refilled = packing.open.members.filter((n) => emptied.has(nodeNames[n]) || spare.has(nodeNames[n]));
   const stays = (node: number): boolean => pinned[node] === 1 || problem.kept[node] === 1;
   const closed = refilled.filter((node) => !stays(node));
   yield* changeNodes(packing, refilled.filter(stays), []);
@@ -64,6 +61,8 @@ export function* resume(problem: Problem, state: State): Task<void> {
   const [swaps, annealing] = [new Swaps(packing, earlier), new Annealing(packing, true)];
   const overloaded = packing.overloaded.members.length;
   yield* swaps.pack(STEPS_PER_OVERLOAD * overloaded, new Float64Array(problem.nodes), 0);
+  for (const [node, name] of nodeNames.entries())
+    if (spare.has(name) && problem.reserve?.spareable[node]) packing.setOpen(node, true);
   if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY))) return;
   const mending = hasReserve(problem) && new Mending(problem, packing, swaps);
   // Where swaps do not suffice, the end state adds spare nodes.
