@@ -29,7 +29,6 @@ import {
   utilizationColumns,
 } from '../../src/planning/report/wording.ts';
 import { isProtectionWarning } from '../../src/planning/unprotected.ts';
-import { screenAdvice, screenTop } from './first-screen.ts';
 import { labelled } from './layout.ts';
 import { costLine, planDetails } from './plan-table.ts';
 import { textTable } from './text-table.ts';
@@ -46,9 +45,8 @@ function asText(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** The headline, the cluster and the plan. @param isWide false gives the top of the first screen */
-export function planSummary(report: Report, width: number, isWide = true): string {
-  if (!isWide) return asText(screenTop(report, width).map(({ text }) => text));
+/** The headline, the cluster and the plan. */
+export function planSummary(report: Report, width: number): string {
   const { headline, plan, nodes, nodesToRemove, cluster } = report;
   const { before } = cluster;
   const list = (names: readonly string[]): string =>
@@ -108,9 +106,8 @@ function groupTable({ cluster, currency, nodes }: Report): string {
   return asText(textTable([['Group', ...Object.keys(columns)], ...rows]));
 }
 
-/** The further steps, and what keeps the other nodes. @param isWide false gives them as on the first screen */
-export function adviceSummary(report: Report, width: number, isWide = true): string {
-  if (!isWide) return asText(screenAdvice(report, width));
+/** The further steps, and what keeps the other nodes. */
+export function adviceSummary(report: Report, width: number): string {
   const { blockers, currency } = report;
   const lines = blockers.map(
     (blocker, i): Line => [i === 0 ? 'Blockers' : '', blockerText(blocker, currency)],

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { WhatIfWorkload } from '../../model/cluster-facts.ts';
 import { Restarts } from '../../model/options/restarts.ts';
+import { FURTHER_STEP_IDS } from '../../model/options/steps.ts';
 import { Plan } from '../../model/plan.ts';
 import { RESIZE_SOURCES } from '../../model/resizes.ts';
 import { Amount } from '../../model/values/amounts.ts';
@@ -112,15 +113,7 @@ const groupChanges = z
     'For a plan that adds nodes without Karpenter: the node groups to create or resize, growing ones first.',
   );
 
-export const STEP_IDS = [
-  'consolidate',
-  'instance-types',
-  'replicated-restarts',
-  'restarts',
-  'right-size',
-  'spot',
-  'arm',
-] as const;
+export const STEP_IDS = ['consolidate', ...FURTHER_STEP_IDS] as const;
 export type StepId = (typeof STEP_IDS)[number];
 
 const StepRequest = z
