@@ -46,16 +46,16 @@ const INDEPENDENT = [
 /** Runs alone and last, because CI builds its programs meanwhile. */
 const LAST = ['test:cluster'];
 const SUITES = [...ALONE, ...SHARING, ...INDEPENDENT, ...LAST];
-/** The parallel jobs of the workflow for pull requests. `user` has the rest, so no suite is left out. */
+/** The parallel jobs of the workflow for pull requests. `group:user` has the rest, so no suite is left out. */
 const GROUPS: Record<string, string[]> = {
-  unit: ['check', 'test'],
-  properties: ['test:properties', 'test:rules'],
-  solver: ['test:brute', 'test:fuzz', 'test:oracle'],
-  service: ['suite postgres', 'test:api', 'test:faults', 'test:serve', 'test:compatible'],
-  clients: ['test:clients', 'test:generators', 'test:sdk', 'suite languages'],
-  cluster: LAST,
+  'group:unit': ['check', 'test'],
+  'group:properties': ['test:properties', 'test:rules'],
+  'group:solver': ['test:brute', 'test:fuzz', 'test:oracle'],
+  'group:service': ['suite postgres', 'test:api', 'test:faults', 'test:serve', 'test:compatible'],
+  'group:clients': ['test:clients', 'test:generators', 'test:sdk', 'suite languages'],
+  'group:cluster': LAST,
 };
-GROUPS['user'] = SUITES.filter((suite) => !Object.values(GROUPS).flat().includes(suite));
+GROUPS['group:user'] = SUITES.filter((suite) => !Object.values(GROUPS).flat().includes(suite));
 
 /** Arguments for a long run. All suites also see RESTOW_LONG. */
 const LONG_ARGUMENTS: Partial<Record<string, string[]>> = {

@@ -28,4 +28,4 @@ jobs:
       - name: Test
         env:
           GROUP: ${{ matrix.group }}
-        run: git config --global --add safe.directory "$PWD" && bash .ci/run "$GROUP"
+        run: git config --global --add safe.directory "$PWD" && bash .ci/run "group:$GROUP"
