@@ -11,6 +11,7 @@ import type { OrdinaryCluster } from './cluster.ts';
 export function scheduleChurn(
   cluster: OrdinaryCluster,
   { int, pick }: Random,
+  start: number,
   span: number,
   isBusy: boolean,
 ): void {
@@ -21,7 +22,7 @@ export function scheduleChurn(
   for (const scaled of apps.filter(({ hasHpa }) => hasHpa)) {
     const [night, day] = [scaled.replicas, Math.ceil((scaled.replicas * int(130, 180)) / 100)];
     every(20, (at) => {
-      const hour = ((Date.now() + at) % DAY) / HOUR;
+      const hour = ((start + at) % DAY) / HOUR;
       const replicas = Math.max(2, (hour >= 8 && hour < 20 ? day : night) + (isBusy ? int(-1, 1) : 0));
       return () => Object.assign(scaled, { replicas });
     });

@@ -3,21 +3,11 @@ import { random } from '../../generate/random.ts';
 import { clock, SimulatedAgent, settle } from '../agent.ts';
 import { MINUTE } from '../cluster.ts';
 import { HOUR } from '../events.ts';
-import { drawApps } from './apps.ts';
 import { scheduleChurn } from './churn.ts';
-import { OrdinaryCluster } from './cluster.ts';
 import { ClusterAutoscaler } from './cluster-autoscaler.ts';
+import { drawCluster, GROUPS, START } from './draw.ts';
 import { Karpenter } from './karpenter.ts';
 import { Meter, type Metered, TICK_MS } from './meter.ts';
-import { KARPENTER_POOL } from './objects.ts';
-import { type MachineType, TYPES, ZONES } from './placement.ts';
-
-const START = Date.parse('2026-01-05T05:00Z');
-const typeNamed = (name: string) => TYPES.find((type) => type.name === name) as MachineType;
-const GROUPS = new Map([
-  ['general', typeNamed('m6a.xlarge')],
-  ['large', typeNamed('m6a.2xlarge')],
-]);
 
 export interface Scenario {
   readonly seed: number;
@@ -57,7 +47,7 @@ export async function playDay(scenario: Scenario, log: (line: string) => void): 
   };
   const agent = policy && new SimulatedAgent(store, config, say);
   cluster.after(5 * MINUTE, () => {
-    scheduleChurn(cluster, random(1000 * seed + churnSeed), hours * HOUR, !scenario.isQuiet);
+    scheduleChurn(cluster, random(1000 * seed + churnSeed), START, hours * HOUR, !scenario.isQuiet);
     agent?.restart();
   });
   for (let tick = START, seen = -1; clock.now < START + hours * HOUR; ) {
@@ -77,18 +67,4 @@ export async function playDay(scenario: Scenario, log: (line: string) => void): 
   }
   agent?.stop();
   return { ...meter.metered, evictions: cluster.evictions };
-}
-
-function drawCluster({ seed, nodes, fixed, autoscaler }: Scenario): OrdinaryCluster {
-  const draws = random(seed);
-  const cluster = new OrdinaryCluster(random(seed + 1));
-  const machines = Array.from({ length: nodes }, (_, i) => {
-    const [group, type] = [...GROUPS][Number(draws.chance(0.2))];
-    const pool = i < fixed ? 'fixed' : autoscaler === 'karpenter' ? KARPENTER_POOL : group;
-    return { type, pool, zone: ZONES[i % ZONES.length] };
-  });
-  const millicores = machines.reduce((sum, { type }) => sum + type.cpu, 0);
-  for (const app of draws.shuffled(drawApps(draws, millicores))) cluster.apps.set(app.name, app);
-  for (const machine of machines) cluster.launch(machine, 0);
-  return cluster;
 }
