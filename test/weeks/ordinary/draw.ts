@@ -1,7 +1,6 @@
 import { random } from '../../generate/random.ts';
 import { drawApps } from './apps.ts';
 import { OrdinaryCluster } from './cluster.ts';
-import type { Scenario } from './day.ts';
 import { KARPENTER_POOL } from './objects.ts';
 import { type MachineType, TYPES, ZONES } from './placement.ts';
 
@@ -12,7 +11,13 @@ export const GROUPS = new Map([
   ['large', typeNamed('m6a.2xlarge')],
 ]);
 
-export function drawCluster({ seed, nodes, fixed, autoscaler }: Scenario): OrdinaryCluster {
+export function drawCluster(scenario: {
+  seed: number;
+  nodes: number;
+  fixed: number;
+  autoscaler: string;
+}): OrdinaryCluster {
+  const { seed, nodes, fixed, autoscaler } = scenario;
   const draws = random(seed);
   const cluster = new OrdinaryCluster(random(seed + 1));
   const machines = Array.from({ length: nodes }, (_, i) => {
