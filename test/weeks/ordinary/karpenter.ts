@@ -16,6 +16,8 @@ import {
 
 const DISRUPTED = 'karpenter.sh/disrupted';
 const VALIDATION_MS = 15_000;
+/** A node that Karpenter expects to take a Pending or displaced pod is spared for this long. */
+const NOMINATION_MS = 20_000;
 
 interface Claim {
   readonly metadata: ObjectMeta;
@@ -25,6 +27,15 @@ interface Claim {
 interface Command {
   readonly names: readonly string[];
   readonly replacement: Host | undefined;
+  readonly nominated: readonly string[];
+}
+
+interface Simulation {
+  readonly added: readonly Host[];
+  /** The existing nodes that take a pod. */
+  readonly nominated: readonly string[];
+  /** Whether a candidate's pod has to wait for a node that is launching. */
+  readonly isPremature: boolean;
 }
 
 /**
@@ -37,6 +48,7 @@ export class Karpenter {
   readonly #lastPodEvents = new Map<string, { pods: string; at: number }>();
   /** The commands that wait for their replacement, by its name. */
   readonly #waiting = new Map<string, readonly string[]>();
+  readonly #nominatedAt = new Map<string, number>();
   #proposed: { names: readonly string[]; at: number } | undefined;
   #consolidatedState = '';
 
@@ -59,9 +71,16 @@ export class Karpenter {
         this.#waiting.delete(replacement);
         this.#retire(names);
       }
-    if (cluster.pending.length > 0)
-      for (const host of this.#simulate([], cluster.hosts.filter(isOpen))) cluster.launch(host);
-    else this.#disrupt();
+    if (cluster.pending.length > 0) {
+      const { added, nominated } = this.#simulate([], cluster.hosts.filter(isOpen));
+      for (const host of added) cluster.launch(host);
+      this.#nominate(nominated);
+    }
+    this.#disrupt();
+  }
+
+  #nominate(names: readonly string[]): void {
+    for (const name of names) this.#nominatedAt.set(name, Date.now());
   }
 
   #launchClaim(claim: Claim): void {
@@ -75,8 +94,8 @@ export class Karpenter {
     this.#cluster.store.put({ ...claim, status: { nodeName } });
   }
 
-  /** Schedules the Pending pods and those of leaving nodes, first on existing nodes. @returns the new nodes needed */
-  #simulate(candidates: readonly LiveHost[], targets: readonly LiveHost[]): Host[] {
+  /** Schedules the Pending pods and those of leaving nodes, first on existing nodes. */
+  #simulate(candidates: readonly LiveHost[], targets: readonly LiveHost[]): Simulation {
     const { hosts, pending, launching, daemons } = this.#cluster;
     const leaving = hosts.filter(
       (host) => candidates.includes(host) || host.node.spec?.taints?.[0]?.key === DISRUPTED,
@@ -84,6 +103,9 @@ export class Karpenter {
     const open = [...copies(targets.filter((host) => !leaving.includes(host))), ...launching];
     const closed = hosts.filter((host) => !leaving.includes(host) && !targets.includes(host));
     const added: Host[] = [];
+    const nominated: string[] = [];
+    const displaced = new Set<Replica>(candidates.flatMap(evictable));
+    let isPremature = false;
     const cheapest = (pods: readonly Replica[]) => TYPES.find((type) => holds(type, pods));
     for (const pod of largestFirst([...pending, ...leaving.flatMap(evictable)])) {
       const zones = allowedZones(pod, [...open, ...closed, ...added], true);
@@ -92,10 +114,13 @@ export class Karpenter {
         open.find((each) => fits(pod, each, zones) && isApart(each)) ??
         added.find((each) => zones.includes(each.zone) && isApart(each) && cheapest([...each.pods, pod]));
       const zone = zones[(hosts.length + added.length) % zones.length];
+      if (host?.name) nominated.push(host.name);
+      isPremature ||= displaced.has(pod) && launching.some((each) => each === host);
       if (host) host.pods.push(pod);
       else added.push({ name: '', type: TYPES[0], zone, pool: KARPENTER_POOL, pods: [...daemons, pod] });
     }
-    return added.map((host) => ({ ...host, type: cheapest(host.pods) as MachineType }));
+    const typed = added.map((host) => ({ ...host, type: cheapest(host.pods) as MachineType }));
+    return { added: typed, nominated, isPremature };
   }
 
   #disrupt(): void {
@@ -112,7 +137,8 @@ export class Karpenter {
     const quiet = cluster.hosts.filter(
       ({ name }) => Date.now() - (this.#lastPodEvents.get(name)?.at ?? 0) >= this.#consolidateAfter,
     );
-    const state = `${cluster.store.changes} ${quiet.length}`;
+    const spared = own.filter(({ name }) => Date.now() - (this.#nominatedAt.get(name) ?? 0) < NOMINATION_MS);
+    const state = `${cluster.store.changes} ${quiet.length} ${spared.length}`;
     if (budget <= 0 || state === this.#consolidatedState) return;
     if (this.#proposed && Date.now() < this.#proposed.at + VALIDATION_MS) return;
     const candidates = own
@@ -120,15 +146,19 @@ export class Karpenter {
         (host) =>
           quiet.includes(host) &&
           !isLeaving(host) &&
+          !spared.includes(host) &&
           !host.node.metadata?.annotations?.['karpenter.sh/do-not-disrupt'],
       )
       .filter(({ pods }) => pods.every((pod) => !pod.app.isProtected && cluster.mayEvict(pod)))
-      .sort((a, b) => a.pods.length - b.pods.length);
+      .sort((a, b) => pricePerPod(b) - pricePerPod(a));
     const consolidate = (some: readonly LiveHost[]): Command | undefined => {
-      const [replacement, ...more] = this.#simulate(some, quiet.filter(isOpen));
+      const { added, nominated, isPremature } = this.#simulate(some, quiet.filter(isOpen));
+      const [replacement, ...more] = added;
       const price = some.reduce((sum, { type }) => sum + type.price, 0);
       const isCheaper = more.length === 0 && (replacement?.type.price ?? 0) < price - 1e-9;
-      return isCheaper ? { names: some.map(({ name }) => name), replacement } : undefined;
+      return isCheaper && !isPremature
+        ? { names: some.map(({ name }) => name), replacement, nominated }
+        : undefined;
     };
     if (this.#proposed) {
       const { names } = this.#proposed;
@@ -148,8 +178,9 @@ export class Karpenter {
     else this.#consolidatedState = state;
   }
 
-  #execute({ names, replacement }: Command): void {
+  #execute({ names, replacement, nominated }: Command): void {
     const cluster = this.#cluster;
+    this.#nominate(nominated);
     if (replacement === undefined) {
       this.#retire(names);
       return;
@@ -166,4 +197,9 @@ export class Karpenter {
     for (const host of this.#cluster.hosts)
       if (names.includes(host.name)) this.#cluster.retire(host, DISRUPTED);
   }
+}
+
+/** Karpenter first tries the nodes that save the most for each eviction. */
+function pricePerPod(host: Host): number {
+  return host.type.price / (1 + evictable(host).length);
 }
