@@ -159,7 +159,7 @@ export class PlanningCycle {
     const damping = { ...this.#damping(seen, request, isOpen, now), movesLeft };
     const cached = (each: PlanRequest) => this.#cached(each, signal);
     const budgets = await PoolBudgets.read(this.#kube, seen.collected.all('Node'));
-    const blocked = blockedNodes(request.snapshot, budgets);
+    const blocked = blockedNodes(request.snapshot, budgets.settled);
     const allowed = withoutNodes(around(request, backOffs), [...blocked.keys()]);
     const room =
       this.#config.policy.makeRoom &&
@@ -172,7 +172,7 @@ export class PlanningCycle {
       ));
     if (room)
       return {
-        due: await withinBudgets(room.due, budgets, cached),
+        due: await withinBudgets(room.due, budgets.settled, cached),
         reason: { code: acting, detail: room.detail },
       };
     const removal = removalHold(this.#config, seen.collected.all('Node'));
@@ -201,7 +201,7 @@ export class PlanningCycle {
     if (due)
       return withRise({
         surplus,
-        due: await withinBudgets(due, budgets, cached),
+        due: await withinBudgets(due, budgets.settled, cached),
         reason: { code: acting, detail },
       });
     return {
@@ -233,7 +233,7 @@ export class PlanningCycle {
     return {
       surplusFor,
       cooldown,
-      ...(cooldownOverride !== undefined && { cooldownOverride: Number(least) }),
+      ...(cooldownOverride !== undefined && { cooldownOverride: money(least) }),
       removesIdle,
       leaving: leaving.map(({ metadata }) => metadata?.name ?? ''),
       ending: removesIdle && isOpen && jobWait > 0 ? recentJobs(seen, now - jobWait) : [],

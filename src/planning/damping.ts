@@ -14,7 +14,7 @@ export interface Surplus {
   /** The nodes that the latest plan removes. */
   readonly nodes: readonly string[];
   /** The least hourly saving of those plans. Earlier releases did not store it. */
-  readonly saving?: number;
+  readonly saving?: string;
   readonly since: number;
   /** Whether the wait has started again for a better plan. */
   readonly isRenewed?: true;
@@ -26,7 +26,7 @@ export interface Damping {
   /** How long a workload stays in place after a move. */
   readonly cooldown: number;
   /** The hourly saving from which a plan may move workloads during their cooldown. */
-  readonly cooldownOverride?: number | undefined;
+  readonly cooldownOverride?: bigint | undefined;
   readonly movesLeft: number;
   /** Whether nodes that are already empty are removed. */
   readonly removesIdle: boolean;
@@ -52,14 +52,16 @@ export interface Decision {
 }
 
 /**
- * A plan that gives less than this share of the best saving would restart pods for little, and then hold them in their
+ * A plan that gives less than half of the best saving would restart pods for little, and then hold them in their
  * cooldown. The agent waits for the better plan instead.
  */
-const WORTH_APPLYING = 0.5;
+function isFarBelow(saving: bigint, best: bigint): boolean {
+  return 2n * saving < best;
+}
 
 interface Found extends Solved {
   readonly nodes: readonly string[];
-  readonly saving: number;
+  readonly saving: bigint;
 }
 
 /**
@@ -85,28 +87,30 @@ export async function decide(
   const surplus = { ...waitFor(hoped.saving, history.surplus, now), nodes: hoped.nodes };
   if (now - surplus.since < damping.surplusFor) return { surplus };
   const found = damping.ending?.length ? await best(request) : hoped;
-  if (found.saving < WORTH_APPLYING * surplus.saving) {
+  if (isFarBelow(found.saving, money(surplus.saving))) {
     const closing = hostsOf(request, damping.ending).filter((name) => hoped.nodes.includes(name));
     if (closing.length > 0) return { surplus, closing };
   }
-  const proven = withinSaving(found, surplus.saving);
+  const proven = withinSaving(found, money(surplus.saving));
   const limited = proven.length < found.nodes.length && (await search(keepingAllBut(found.request, proven)));
   const { plan, nodes, request: asked } = limited || found;
-  if (nodes.length === 0) return { surplus: { nodes: hoped.nodes, saving: hoped.saving, since: now } };
+  if (nodes.length === 0)
+    return { surplus: { ...waitFor(hoped.saving, undefined, now), nodes: hoped.nodes } };
   return { surplus: { ...surplus, nodes }, due: { plan, request: keepingAllBut(asked, nodes) } };
 }
 
 /** The wait starts again for a much better plan, but only once, so that recurring dips cannot put off a saving for ever. */
 function waitFor(
-  saving: number,
+  found: bigint,
   earlier: Surplus | undefined,
   now: number,
-): Omit<Surplus, 'nodes'> & { saving: number } {
+): Omit<Surplus, 'nodes'> & { saving: string } {
+  const saving = formatMoney(found);
   if (earlier === undefined) return { saving, since: now };
-  const least = Math.min(saving, earlier.saving ?? saving);
-  return least < WORTH_APPLYING * saving && !earlier.isRenewed
+  const proven = money(earlier.saving ?? saving);
+  return isFarBelow(proven, found) && !earlier.isRenewed
     ? { saving, since: now, isRenewed: true }
-    : { ...earlier, saving: least };
+    : { ...earlier, saving: formatMoney(proven < found ? proven : found) };
 }
 
 /** A plan's saving leaves out the nodes that were already empty, so their prices are added. */
@@ -124,16 +128,16 @@ function savingOf({ request, plan }: Solved, { removesIdle, leaving = [] }: Damp
     request,
     plan,
     nodes: removed.map(({ name }) => name).sort(byName),
-    saving: Number(formatMoney(saving)),
+    saving,
   };
 }
 
 /** The plan's nodes, without those whose price the saving has only just come to include. */
-function withinSaving({ request, nodes, saving }: Found, proven: number): string[] {
+function withinSaving({ request, nodes, saving }: Found, proven: bigint): string[] {
   const prices = new Map(
     request.snapshot.nodes.map(({ name, pricePerHour = 0 }) => [name, money(pricePerHour)]),
   );
-  let excess = money(saving.toFixed(9)) - money(proven.toFixed(9));
+  let excess = saving - proven;
   return nodes.filter((name) => {
     const price = prices.get(name) ?? 0n;
     if (price === 0n || price > excess) return true;

@@ -4,6 +4,7 @@ import type { Node } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt } from '../../../src/input/record.ts';
 import { activeBudget, type DisruptionReason } from '../../../src/kubernetes/groups/disruption.ts';
 import { NODE_POOL } from '../../../src/kubernetes/groups/node-pool.ts';
+import { LEAVING_TAINTS } from '../../../src/kubernetes/pins/annotations.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -49,6 +50,19 @@ export class PoolBudgets {
     );
   }
 
+  /**
+   * The budgets once the disruptions under way have ended. A busy Karpenter nearly always has one, and a run waits for
+   * it. A node that is unready, or whose deletion is stuck, still counts.
+   */
+  get settled(): PoolBudgets {
+    const isLeaving = ({ metadata: { deletionTimestamp } = {}, spec }: Node): boolean =>
+      deletionTimestamp === undefined
+        ? (spec?.taints ?? []).some(({ key }) => LEAVING_TAINTS.has(key))
+        : this.#now - Date.parse(deletionTimestamp) < WAIT_MS;
+    const staying = this.#nodes.filter((node) => !isLeaving(node));
+    return new PoolBudgets(this.#pools, staying, this.#now);
+  }
+
   /** By node: the budgets that disrupting these nodes at once would exceed. */
   excesses(names: Iterable<string>, reason: DisruptionReason): Map<string, Excess> {
     const wanted = new Set(names);
@@ -62,7 +76,7 @@ export class PoolBudgets {
         const when = schedule === undefined ? '' : ` (schedule "${schedule}")`;
         const used =
           limit > 0 && disrupting.length > 0
-            ? `, and ${counted(disrupting.length, 'nodes')} count already`
+            ? `, with ${counted(disrupting.length, 'nodes')} leaving or unready`
             : '';
         const why = `the budget of the NodePool ${name}${when} lets ${counted(limit, 'nodes')} be disrupted${used}`;
         return own.length > allowed

@@ -127,6 +127,16 @@ const NOW = { surplusFor: '0s' };
 const emptied = async (...args: Parameters<typeof cycle>) =>
   (await cycle(...args)).due?.plan.slots.flatMap((slot) => slot.emptied);
 
+test.each([
+  ['a minute', 60_000, ['b', 'a']],
+  ['an hour', HOUR, undefined],
+])("Karpenter's budget, used by a deletion that began %s ago", async (_, age, expected) => {
+  const deletionTimestamp = new Date(Date.now() - age).toISOString();
+  const leaving = { ...node('d'), metadata: { name: 'd', ...IN_POOL, deletionTimestamp } };
+  const objects = [...SHOP, ...nodes(IN_POOL), leaving, pool({ nodes: '1' })];
+  expect(await emptied(objects, NOW)).toEqual(expected);
+});
+
 test('a pending pod does not make the agent raise the bill', async () => {
   const objects = [
     nodePool([], { disruption: { budgets: [{ nodes: '100%' }] } }),

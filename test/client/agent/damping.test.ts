@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { embedded } from '../../../client/planner/embedded.ts';
+import { money } from '../../../src/model/decimal.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { type Damping, decide, type History } from '../../../src/planning/damping.ts';
 
@@ -35,7 +36,7 @@ async function cycle(snapshot: Snapshot, history: History, now: number, changed:
 
 test('nodes go only after they have been surplus for long enough', async () => {
   const { surplus, emptied } = await cycle(cluster(2), {}, 0);
-  expect([surplus, emptied]).toEqual([{ nodes: ['a', 'b'], saving: 9, since: 0 }, undefined]);
+  expect([surplus, emptied]).toEqual([{ nodes: ['a', 'b'], saving: '9', since: 0 }, undefined]);
   expect((await cycle(cluster(2), { surplus }, 9)).emptied).toBeUndefined();
   expect((await cycle(cluster(2), { surplus }, 10)).emptied).toEqual(['a', 'b']);
 });
@@ -49,7 +50,7 @@ test('a node that was needed in between starts over', async () => {
   const first = await cycle(cluster(2), {}, 0);
   const busy = await cycle(cluster(0), first, 5);
   expect(await cycle(cluster(2), busy, 10)).toEqual({
-    surplus: { nodes: ['a', 'b'], saving: 9, since: 10 },
+    surplus: { nodes: ['a', 'b'], saving: '9', since: 10 },
     emptied: undefined,
   });
 });
@@ -67,16 +68,20 @@ test('the wait of an earlier release goes on', async () => {
 });
 
 test('the wait starts over for a much better plan, but only once', async () => {
-  const renewed = await cycle(cluster(2), { surplus: { nodes: ['b'], saving: 4, since: 0 } }, 10);
-  expect(renewed).toEqual({ surplus: { nodes: ['a', 'b'], saving: 9, since: 10, isRenewed: true } });
-  const surplus = { nodes: ['b'], saving: 4, since: 10, isRenewed: true as const };
+  const renewed = await cycle(cluster(2), { surplus: { nodes: ['b'], saving: '4', since: 0 } }, 10);
+  expect(renewed).toEqual({ surplus: { nodes: ['a', 'b'], saving: '9', since: 10, isRenewed: true } });
+  const surplus = { nodes: ['b'], saving: '4', since: 10, isRenewed: true as const };
   expect(await cycle(cluster(2), { surplus }, 20)).toEqual({ surplus, emptied: ['b'] });
 });
 
 test('only a saving that reaches the override moves a workload during its cooldown', async () => {
-  const emptied = async (cooldownOverride: number) =>
-    (await cycle(cluster(2), { movedAt: { 'default/one': 0 } }, 1, { surplusFor: 0, cooldownOverride }))
-      .emptied;
+  const emptied = async (least: number) =>
+    (
+      await cycle(cluster(2), { movedAt: { 'default/one': 0 } }, 1, {
+        surplusFor: 0,
+        cooldownOverride: money(least),
+      })
+    ).emptied;
   expect([await emptied(9), await emptied(9.01)]).toEqual([['a', 'b'], ['b']]);
 });
 
