@@ -15,14 +15,18 @@ const { values } = readFlags(process.argv.slice(2), {
   seed: { type: 'string', default: '500' },
   'churn-seed': { type: 'string', default: '0' },
   hours: { type: 'string', default: '24' },
-  'work-limit': { type: 'string', default: '200000' },
+  'work-limit': { type: 'string', default: '500000' },
   quiet: { type: 'boolean', default: false },
   policy: { type: 'string', default: '{}' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/ordinary') },
   verbose: { type: 'boolean' },
 });
 const autoscaler = oneOf('autoscaler', values.autoscaler, ['karpenter', 'cluster-autoscaler'] as const);
-const policy = { ...guidedPolicy(), workLimit: Number(values['work-limit']), ...JSON.parse(values.policy) };
+const policy = {
+  ...guidedPolicy(autoscaler),
+  workLimit: Number(values['work-limit']),
+  ...JSON.parse(values.policy),
+};
 mkdirSync(values.results, { recursive: true });
 
 /** Plays a scenario, unless its result is on disk. */
@@ -76,7 +80,7 @@ for (const cluster of values.nodes.split(',')) {
     ),
     `${alone.evictions} / ${both.evictions + both.moves} (${both.moves})`,
     `${alone.pendingSeconds} / ${both.pendingSeconds}`,
-    `${alone.outages} / ${both.outages}`,
+    `${alone.outages} / ${both.outages} (${both.ownOutages})`,
     `${both.runs} (${both.misreported})`,
   );
 }

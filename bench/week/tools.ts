@@ -9,6 +9,7 @@ import type { Api, KubernetesObject, List } from '../../test/cluster/api.ts';
 import { CLAIMS, priceFile } from '../../test/cluster/karpenter.ts';
 import { until } from '../../test/cluster/scene.ts';
 import type { Cluster } from '../../test/cluster/start.ts';
+import { guidedPolicy } from '../../test/weeks/ordinary/guide.ts';
 import { TYPES } from '../karpenter/clusters.ts';
 import { NOMINATION_SECONDS, RECHECK_SECONDS } from './fast-karpenter.ts';
 import type { Meter } from './meter.ts';
@@ -77,12 +78,11 @@ interface Ledger extends History {
   readonly moved?: readonly { readonly at: string }[];
 }
 
-/** The default policy's timers, on the benchmark's clock. */
-const [INTERVAL, SURPLUS_FOR, COOLDOWN] = [
-  DEFAULT_POLICY.interval,
-  DEFAULT_POLICY.surplusFor,
-  DEFAULT_POLICY.cooldown,
-].map((text) => (parseDuration(text) ?? 0) / SPEED);
+/** The guide's timers, on the benchmark's clock. */
+const POLICY = { ...DEFAULT_POLICY, ...guidedPolicy('karpenter') };
+const [INTERVAL, SURPLUS_FOR, COOLDOWN] = [POLICY.interval, POLICY.surplusFor, POLICY.cooldown].map(
+  (text) => (parseDuration(text) ?? 0) / SPEED,
+);
 
 /**
  * Installs the chart with the guide's commands, and runs the agent's container as a process.

@@ -40,10 +40,10 @@ const ORDINARY = [
 for (const peer of values.without ? [] : ORDINARY) {
   const scenario = { seed: seeds[0], nodes: 12, fixed: 3, ...peer };
   const alone = await playDay(scenario, log);
-  const both = await playDay({ ...scenario, policy: guidedPolicy() }, log);
+  const both = await playDay({ ...scenario, policy: guidedPolicy(peer.autoscaler) }, log);
   const ratio = both.cost / alone.cost;
   tell(
-    ratio < 1 && both.runs > 0 && both.cordonMinutes <= 60,
+    ratio < 1 && both.runs > 0 && both.ownOutages === 0 && both.cordonMinutes <= 60,
     `an ordinary cluster beside ${peer.autoscaler} costs ${ratio.toFixed(3)} times as much: ${JSON.stringify(both)}`,
   );
 }

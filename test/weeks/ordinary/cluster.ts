@@ -33,7 +33,8 @@ export class OrdinaryCluster {
   readonly apps = new Map<string, App>();
   /** The machines that are billed, including those that have yet to join. */
   readonly machines = new Map<string, Host>();
-  evictions = 0;
+  /** The uids of the pods that an autoscaler has evicted. */
+  readonly evicted = new Set<string | undefined>();
   readonly #random: Random;
   #agenda: { at: number; act: () => void }[] = [];
   readonly #seen = new Set<string | undefined>();
@@ -258,7 +259,7 @@ export class OrdinaryCluster {
         this.store.remove(pod.pod);
         // Nothing recreates a bare pod.
         if (pod.app.kind === 'Pod') pod.app.replicas = 0;
-        this.evictions++;
+        this.evicted.add(pod.pod.metadata?.uid);
       }
     if (pods.length > 0 || !this.#isNew(host.node)) return;
     const status = { nodeName: host.name, conditions: [{ type: 'InstanceTerminating', status: 'True' }] };

@@ -36,8 +36,9 @@ export async function playDay(scenario: Scenario, log: (line: string) => void): 
       ? new Karpenter(cluster, (tuning ?? 0) * MINUTE)
       : new ClusterAutoscaler(cluster, GROUPS, tuning ?? 0.5);
   const say = (line: string): void => {
-    meter.read(line);
     log(`${new Date().toISOString().slice(11, 19)} ${meter.bill.toFixed(2)} ${line}`);
+    const objection = meter.read(line);
+    if (objection) log(objection);
   };
   const config = {
     mode: 'automatic',
@@ -66,5 +67,5 @@ export async function playDay(scenario: Scenario, log: (line: string) => void): 
     if (seen === store.changes) clock.advance(Math.min(tick, cluster.nextEventAt));
   }
   agent?.stop();
-  return { ...meter.metered, evictions: cluster.evictions };
+  return { ...meter.metered, evictions: cluster.evicted.size };
 }

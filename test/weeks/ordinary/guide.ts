@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The policy that the agent guide's command for automatic mode sets. */
-export function guidedPolicy(): Record<string, string> {
+/** The policy that the agent guide's command for automatic mode sets beside an autoscaler. */
+export function guidedPolicy(autoscaler: 'karpenter' | 'cluster-autoscaler'): Record<string, string> {
   const guide = readFileSync(join(import.meta.dirname, '../../../docs/guides/agent.md'), 'utf8');
   const command = /## Automatic mode.*?```sh\n(.*?)```/s.exec(guide)?.[1] ?? '';
+  const own = autoscaler === 'karpenter' ? command : command.replace(/karpenter\.enabled.*/, '');
   return Object.fromEntries(
-    Array.from(command.matchAll(/policy\.(\w+)=([^,\s]+)/g), ([, key, value]) => [key, value]),
+    Array.from(own.matchAll(/policy\.(\w+)=([^,\s]+)/g), ([, key, value]) => [key, value]),
   );
 }

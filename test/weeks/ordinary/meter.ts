@@ -18,6 +18,8 @@ export interface Metered {
   pendingSeconds: number;
   /** How often a workload with several replicas lost its last Ready one. */
   outages: number;
+  /** Those that the autoscaler's evictions do not explain by themselves. */
+  ownOutages: number;
   /** The longest time for which a node was cordoned. */
   cordonMinutes: number;
   /** The runs that reported a saving, and those whose figure differs from the nodes that they emptied and added. */
@@ -32,6 +34,7 @@ export class Meter {
     moves: 0,
     pendingSeconds: 0,
     outages: 0,
+    ownOutages: 0,
     cordonMinutes: 0,
     runs: 0,
     misreported: 0,
@@ -44,7 +47,7 @@ export class Meter {
     moved: new Set<string | undefined>(),
   };
   #hasEnded = false;
-  #serving = new Set<string>();
+  #serving = new Map<string, Pod[]>();
   #cordonedSince = new Map<string, number>();
 
   constructor(cluster: OrdinaryCluster) {
@@ -55,8 +58,8 @@ export class Meter {
     return [...this.#cluster.machines.values()].reduce((sum, { type }) => sum + type.price, 0);
   }
 
-  /** Compares the saving in the agent's log with the nodes. */
-  read(line: string): void {
+  /** Compares the saving in the agent's log with the nodes. @returns how they differ, if they do */
+  read(line: string): string | undefined {
     const { hosts } = this.#cluster;
     const occupied = hosts.filter((host) => evictable(host).length > 0);
     if (line.startsWith('Plan automatic started')) {
@@ -65,7 +68,7 @@ export class Meter {
     }
     if (/^(Done|Incomplete):/.test(line)) this.#hasEnded = true;
     const reported = this.#hasEnded && /promised, (\S+) (expected|achieved)/.exec(line);
-    if (!reported) return;
+    if (!reported) return undefined;
     this.#hasEnded = false;
     const { inUse, cordoned, moved } = this.#run;
     // A node that was closed for its Jobs is cordoned before its run.
@@ -82,18 +85,28 @@ export class Meter {
       removed.reduce((sum, [, price]) => sum + price, 0) -
       added.reduce((sum, { type }) => sum + type.price, 0);
     this.metered.runs++;
-    this.metered.misreported += Number(Math.abs(saving - Number(reported[1])) > 1e-6);
+    if (Math.abs(saving - Number(reported[1])) < 1e-6) return undefined;
+    this.metered.misreported++;
+    return `The meter saw ${saving.toFixed(4)}: removed ${removed.map(([name]) => name)}, added ${added.map(({ name }) => name)}`;
   }
 
   /** Called after every change. */
   watch(): void {
-    const serving = new Set<string>();
-    for (const pod of this.#cluster.store.all<Pod>('pods')) {
-      if (pod.metadata?.annotations?.['restow.dev/move']) this.#moved.add(pod.metadata.uid);
-      if (isUp(pod)) serving.add(pod.metadata?.labels?.['app'] ?? '');
+    const { store, apps, evicted } = this.#cluster;
+    const pods = store.all<Pod>('pods');
+    const moved = pods.filter(({ metadata }) => metadata?.annotations?.['restow.dev/move']);
+    for (const { metadata } of moved) this.#moved.add(metadata?.uid);
+    const serving = Map.groupBy(pods.filter(isUp), appOf);
+    for (const [name, last] of this.#serving) {
+      const { replicas = 0, kind } = apps.get(name) ?? {};
+      if (serving.has(name) || replicas < 2) continue;
+      // Restow stops a StatefulSet's pod before its successor starts.
+      const isRestarting = kind === 'StatefulSet' && moved.some((pod) => appOf(pod) === name);
+      this.metered.outages++;
+      this.metered.ownOutages += Number(
+        isRestarting || last.some(({ metadata }) => !evicted.has(metadata?.uid)),
+      );
     }
-    for (const name of this.#serving.difference(serving))
-      this.metered.outages += Number((this.#cluster.apps.get(name)?.replicas ?? 0) > 1);
     for (const { name, node } of this.#cluster.hosts)
       if (node.metadata?.annotations?.['restow.dev/cordoned-by']) this.#run.cordoned.add(name);
     this.#serving = serving;
@@ -118,4 +131,8 @@ export class Meter {
     for (const since of this.#cordonedSince.values())
       metered.cordonMinutes = Math.max(metered.cordonMinutes, (Date.now() - since) / MINUTE);
   }
+}
+
+function appOf({ metadata }: Pod): string {
+  return metadata?.labels?.['app'] ?? '';
 }
