@@ -128,7 +128,7 @@ const emptied = async (...args: Parameters<typeof cycle>) =>
   (await cycle(...args)).due?.plan.slots.flatMap((slot) => slot.emptied);
 
 test.each([
-  ['a minute', 60_000, ['b', 'a']],
+  ['a minute', 60_000, ['a']],
   ['an hour', HOUR, undefined],
 ])("Karpenter's budget, used by a deletion that began %s ago", async (_, age, expected) => {
   const deletionTimestamp = new Date(Date.now() - age).toISOString();
