@@ -5,6 +5,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { allFeatures } from '../generate/all-features.ts';
 import { TYPE } from '../generate/bill.ts';
+import { compareEndState } from './brute-force-end-state.ts';
 import { planOf } from './planned.ts';
 
 const engine = createEngine(loadHighsNode);
@@ -36,6 +37,18 @@ test('a strategy that ignores the reserve does not raise the bill for its spare 
   const { snapshot, options } = allFeatures(201_624, 'tiny');
   const { bill } = await planOf(snapshot, { ...options, strategy: 'exact' }, engine);
   expect(Number(bill?.whole?.saved)).toBeGreaterThanOrEqual(0);
+});
+
+test('the spare node is the one that adds least to the bill, not the one with the lowest list price', async () => {
+  const labels = { [TYPE]: 'm5.2xlarge' };
+  const snapshot: Snapshot = {
+    nodes: [node('used', 4, 1), node('cheap', 4, 2), { ...node('reserved', 4, 3), labels }],
+    workloads: [{ name: 'web', requests: { cpu: 3 }, replicas: { used: 1 } }],
+    commitments: [{ instanceType: 'm5.2xlarge', count: 1, pricePerHour: 2 }],
+  };
+  const plan = await planOf(snapshot, { reserve: { rollouts: true } }, engine);
+  expect(plan).toMatchObject({ bill: { after: '3' }, reserve: { nodes: [{ node: 'reserved' }] } });
+  expect((await compareEndState(100_998, engine)).faults).toEqual([]);
 });
 
 test('a pending pod shares a new node instead of holding an old one', async () => {

@@ -1,6 +1,7 @@
 /** Chooses the empty nodes that a schedule keeps for its reserve. Any billed node can be one, also one that it empties. */
 import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { Schedule } from '../../model/problem.ts';
+import { NodeBill } from '../bill/node-bill.ts';
 import { rowsOf } from '../schedule.ts';
 import { failureOf, isUnchanged } from './acceptance.ts';
 import { podsOf, type ReservedProblem, type Scenario } from './scenarios.ts';
@@ -46,7 +47,7 @@ export function lenientVerdictOn(problem: ReservedProblem, schedule: Schedule): 
     (node) => problem.reserve.spareable[node] && !simulation.nodes.includes(node),
   );
   if (candidates.length > FEW_CANDIDATES) return { spare: [], work: simulation.takeWork() };
-  const spare = subsetsOf(problem, candidates).find((some) => {
+  const spare = subsetsOf(candidates, pricingIn(simulation)).find((some) => {
     simulation.setSpare(some);
     return (
       (schedule.length === 0 && isUnchanged(problem, some)) ||
@@ -86,6 +87,7 @@ class SpareSearch {
   work = 0;
   readonly #problem: ReservedProblem;
   readonly #simulation: Simulation;
+  readonly #priceOf: Pricing;
   /** The one that failed last comes first, so that most tests end early. */
   readonly #scenarios: Scenario[];
   /** The cheapest first. */
@@ -102,6 +104,7 @@ class SpareSearch {
     this.#problem = problem;
     this.#isEmptyPlan = schedule.length === 0;
     this.#simulation = new Simulation(problem, [...rowsOf(schedule)], []);
+    this.#priceOf = pricingIn(this.#simulation);
     this.#scenarios = this.#simulation.scenarios();
     const sizes = this.#scenarios.map(({ pods }) => pods.reduce((sum, { size }) => sum + size, 0));
     this.#largestLoss = sizes.reduce((a, b) => Math.max(a, b), 0) / problem.requested;
@@ -113,7 +116,7 @@ class SpareSearch {
 
   cheapest(): number[] | undefined {
     if (this.#candidates.length <= FEW_CANDIDATES)
-      return subsetsOf(this.#problem, this.#candidates).find((spare) => !this.#failing(spare));
+      return subsetsOf(this.#candidates, this.#priceOf).find((spare) => !this.#failing(spare));
     // A few scenarios decide which spares are needed. The others only confirm them.
     for (this.#tested = FIRST_TESTED; ; this.#tested *= 3) {
       const spare = this.#search();
@@ -125,22 +128,19 @@ class SpareSearch {
     const enough = this.#grown([]) ?? (this.#failing(this.#candidates) ? undefined : this.#candidates);
     if (!enough?.length) return enough;
     // Growth from nothing collects small nodes, whose room is too scattered for large pods.
-    const starts = this.#onePerZone().filter(
-      (spare) => priceOf(this.#problem, spare) < priceOf(this.#problem, enough),
-    );
+    const starts = this.#onePerZone().filter((spare) => this.#priceOf(spare) < this.#priceOf(enough));
     let best = starts.find((spare) => !this.#failing(spare)) ?? enough;
     const cheaper = starts.filter(
-      (spare) => priceOf(this.#problem, spare) < RESTARTS.priceShare * priceOf(this.#problem, best),
+      (spare) => this.#priceOf(spare) < RESTARTS.priceShare * this.#priceOf(best),
     );
-    for (const start of cheaper.slice(-RESTARTS.most))
-      best = this.#grown(start, priceOf(this.#problem, best)) ?? best;
+    for (const start of cheaper.slice(-RESTARTS.most)) best = this.#grown(start, this.#priceOf(best)) ?? best;
     return this.#shrunk(best);
   }
 
   /** For each type of node, one in every zone; the cheapest first. */
   #onePerZone(): number[][] {
     const types = Map.groupBy(this.#oneOfEachKind([]), (node) => this.#kindOf(node).split('@')[0]);
-    return [...types.values()].sort((a, b) => priceOf(this.#problem, a) - priceOf(this.#problem, b));
+    return [...types.values()].sort((a, b) => this.#priceOf(a) - this.#priceOf(b));
   }
 
   /** Adds, for one failing scenario after another, the node that places most of its pods for the price. It stays below the limit. */
@@ -150,9 +150,8 @@ class SpareSearch {
       const before = this.#pendingSize(failing, spare);
       let [best, most] = [-1, 0];
       for (const node of this.#oneOfEachKind(spare, failing)) {
-        if (priceOf(this.#problem, [...spare, node]) >= limit) continue;
-        const gain =
-          (before - this.#pendingSize(failing, [...spare, node])) / (this.#problem.price[node] + 1);
+        if (this.#priceOf([...spare, node]) >= limit) continue;
+        const gain = (before - this.#pendingSize(failing, [...spare, node])) / (this.#priceOf([node]) + 1);
         if (gain > most) [best, most] = [node, gain];
       }
       if (best < 0) return undefined;
@@ -186,7 +185,7 @@ class SpareSearch {
     const others = this.#oneOfEachKind(spare);
     const replacing = (...dropped: number[]): number[][] =>
       others
-        .filter((node) => price[node] < priceOf(this.#problem, dropped))
+        .filter((node) => this.#priceOf([node]) < this.#priceOf(dropped))
         .map((node) => [...dearest.filter((one) => !dropped.includes(one)), node]);
     for (const node of dearest) yield* replacing(node);
     for (const [at, node] of dearest.entries())
@@ -225,8 +224,7 @@ class SpareSearch {
       return distinct.filter((node) => !scenario || rows.some((allowed) => allowed[node]));
     });
     const unitPrice = (node: number): number =>
-      this.#problem.price[node] /
-      (Math.min(this.#simulation.replicasFitting(node), this.#largestLoss) + 1e-9);
+      this.#priceOf([node]) / (Math.min(this.#simulation.replicasFitting(node), this.#largestLoss) + 1e-9);
     return firsts
       .map((node) => ({ node, rank: unitPrice(node) }))
       .sort((a, b) => a.rank - b.rank)
@@ -243,12 +241,23 @@ class SpareSearch {
 }
 
 /** The cheapest first. */
-function subsetsOf(problem: ReservedProblem, nodes: readonly number[]): number[][] {
+function subsetsOf(nodes: readonly number[], priceOf: Pricing): number[][] {
   return Array.from({ length: 2 ** nodes.length }, (_, bits) =>
     nodes.filter((_, at) => bits & (1 << at)),
-  ).sort((a, b) => priceOf(problem, a) - priceOf(problem, b) || a.length - b.length);
+  ).sort((a, b) => priceOf(a) - priceOf(b) || a.length - b.length);
 }
 
-function priceOf({ price }: ReservedProblem, nodes: readonly number[]): number {
-  return nodes.reduce((sum, node) => sum + price[node], 0);
+type Pricing = (spare: readonly number[]) => number;
+
+/** What spare nodes add to the bill of the simulation's nodes. A commitment can make the dearest one free. */
+function pricingIn({ problem, nodes }: Simulation): Pricing {
+  const bill = new NodeBill(problem, []);
+  for (const node of nodes) bill.open(node);
+  const without = bill.total;
+  return (spare) => {
+    for (const node of spare) bill.open(node);
+    const price = bill.total - without;
+    for (const node of spare) bill.close(node);
+    return price;
+  };
 }

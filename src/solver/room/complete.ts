@@ -66,7 +66,7 @@ export function completed<Found extends Outcome>(
     found = judged(problem, { ...found, schedule, bounds, binding, work: found.work + work });
   }
   if (!keepsRoom(problem) || isDictated || judged(problem, found).proved) return found;
-  const { end, work } = bestSmallPlan(problem, endStateOf(problem, found.schedule));
+  const { end, work } = bestSmallPlan(problem, endStateOf(problem, found.schedule), options.workLimit);
   return judged(problem, { ...found, schedule: end.schedule, work: found.work + work });
 }
 
@@ -105,7 +105,7 @@ export function withPlaces(
     if (judged(problem, outcome).proved) return { ...judged(problem, outcome), placed };
     // The later bounds of a strategy are about the plans that are best if no node is held.
     const relaxed = [outcome.bounds[0], ...trivialBounds(problem).slice(1)];
-    const { bounds: least = relaxed, work } = proveSmallPlan(problem, end);
+    const { bounds: least = relaxed, work } = proveSmallPlan(problem, end, options.workLimit);
     const proof = least[0] < relaxed[0] ? relaxed : least;
     const found = judged(problem, { ...outcome, bounds: proof, work: outcome.work + work });
     return { ...found, binding: [...found.binding, ...(found.proved ? [] : ['keepRoom'])], placed };

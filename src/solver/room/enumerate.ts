@@ -1,7 +1,7 @@
 import { hasLatencyLimits } from '../../model/problem.ts';
 import type { Layout } from './layout.ts';
 
-/** Sizes up to which every set of moves is tried, and the work units that this may take. */
+/** Sizes up to which every set of moves is tried, and the work units that this may take at any work limit. */
 const SMALL = { replicas: 12, nodes: 8, work: 400_000 };
 
 /**
@@ -9,10 +9,10 @@ const SMALL = { replicas: 12, nodes: 8, work: 400_000 };
  * @param visit returns whether further moves could lead to something better. It stops once `isSpent()`.
  * @returns whether that covered every plan
  */
-export function enumerate(layout: Layout, visit: (isSpent: () => boolean) => boolean): boolean {
+export function enumerate(layout: Layout, workLimit: number, visit: (isSpent: () => boolean) => boolean): boolean {
   const { problem, state } = layout;
   if (problem.movableReplicas > SMALL.replicas || problem.nodes > SMALL.nodes) return false;
-  const limit = layout.work + SMALL.work;
+  const limit = layout.work + Math.min(SMALL.work, workLimit);
   const isSpent = (): boolean => layout.work > limit;
   const seen = new Set<string>();
   layout.isOrderSensitive = false;

@@ -295,7 +295,7 @@ class RoomSearch {
         const later = pods.slice(next).filter(({ pod }) => pod.priority >= this.#priorities[level]);
         return Math.max(-this.#most[level], value - later.length);
       });
-    const isComplete = enumerate(layout, (isSpent) => {
+    const isComplete = enumerate(layout, this.#workLimit, (isSpent) => {
       const assign = (next: number): void => {
         layout.evaluations += 40 + pods.length;
         if (isSpent() || !isLess(hopeOf(next), this.#best.value)) return;

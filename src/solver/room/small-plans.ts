@@ -9,10 +9,10 @@ import { Layout, type RoomProblem } from './layout.ts';
 const MOST_PODS = 8;
 
 /** The preferred end state among the given one and those of all schedules, as far as they can be tried. */
-export function bestSmallPlan(problem: RoomProblem, found: EndState): { end: EndState; work: number } {
+export function bestSmallPlan(problem: RoomProblem, found: EndState, workLimit: number): { end: EndState; work: number } {
   const layout = new Layout(problem);
   let end = found;
-  enumerate(layout, () => {
+  enumerate(layout, workLimit, () => {
     if (!better(problem, layout.state.score(), rankOf(problem, end))) return true;
     const other = endStateOf(problem, layout.state.schedule());
     layout.evaluations += 40 * other.work;
@@ -26,11 +26,11 @@ export function bestSmallPlan(problem: RoomProblem, found: EndState): { end: End
  * Tries the places of the same pods after every schedule.
  * @returns bounds for all plans that start these pods, if all were tried
  */
-export function proveSmallPlan(problem: RoomProblem, found: EndState): { bounds?: number[]; work: number } {
+export function proveSmallPlan(problem: RoomProblem, found: EndState, workLimit: number): { bounds?: number[]; work: number } {
   if (found.places.length > MOST_PODS) return { work: 0 };
   const layout = new Layout(problem);
   let least = scoreOfEnd(problem, found);
-  const isComplete = enumerate(layout, (isSpent) => {
+  const isComplete = enumerate(layout, workLimit, (isSpent) => {
     const schedule = layout.state.schedule();
     // Another order of these moves may need fewer slots.
     const scoreWith = (empty: readonly number[]): Score => ({
@@ -41,7 +41,7 @@ export function proveSmallPlan(problem: RoomProblem, found: EndState): { bounds?
     const { spare, work } = leastSpare(problem, schedule);
     layout.evaluations += 40 * work;
     // The nodes that stay empty cost no less than the spare ones alone, or the held ones alone.
-    const ofSpare = spare && scoreWith(problem.commitments ? [] : spare);
+    const ofSpare = spare && scoreWith(spare);
     const assign = (next: number): void => {
       const ofHeld = scoreWith(layout.places.map(({ node }) => node));
       const score = ofSpare && ofSpare.price > ofHeld.price ? ofSpare : ofHeld;
