@@ -3,7 +3,7 @@ import { canonicalBandwidth } from './canonical/bandwidth.ts';
 import { canonicalNamespaceRules } from './canonical/namespaces.ts';
 import { canonicalPaths } from './canonical/paths.ts';
 import { canonicalLabels, canonicalPodAffinity, canonicalSpreads } from './canonical/pods.ts';
-import { withPreferences } from './canonical/preferences.ts';
+import { hasPreferences, withPreferences } from './canonical/preferences.ts';
 import {
   canonicalNodeRules,
   canonicalPorts,
@@ -90,6 +90,15 @@ export async function sha256(input: string | Uint8Array<ArrayBuffer>): Promise<s
 /** The digest of a snapshot's normal form. It omits the cluster's ID, so that plans without one match as well. */
 export function snapshotDigest({ clusterId: _, ...snapshot }: Snapshot, options?: Choice): Promise<string> {
   return sha256(canonicalText(snapshot, options));
+}
+
+/** `snapshotDigest` from the result of `canonicalWithPreferences`, in which only workloads with preferences can differ. */
+export function snapshotDigestOf({ clusterId: _, ...canonical }: Snapshot, options: Choice): Promise<string> {
+  const amounts = new AmountTexts();
+  const workloads = canonical.workloads.map((workload) =>
+    hasPreferences(workload) && !weighsPreferences(options) ? canonicalWorkload(workload, amounts) : workload,
+  );
+  return sha256(JSON.stringify({ ...canonical, workloads }));
 }
 
 /** Digest of everything that decides an answer: the key of a cached plan. */

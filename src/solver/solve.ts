@@ -8,7 +8,7 @@ import {
   canonicalWithPreferences,
   questionDigest,
   questionDigestOf,
-  snapshotDigest,
+  snapshotDigestOf,
 } from '../model/canonical.ts';
 import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
@@ -180,7 +180,7 @@ async function identityOf(
 ): Promise<Identity> {
   return {
     ...(canonical.clusterId && { clusterId: canonical.clusterId }),
-    snapshotDigest: await snapshotDigest(canonical, resolved),
+    snapshotDigest: await snapshotDigestOf(canonical, resolved),
     questionDigest: await questionDigestOf(JSON.stringify(canonical), resolved, solverVersion),
     solverVersion,
   };

@@ -2,9 +2,11 @@ import { describe, expect, test } from 'vitest';
 import {
   canonicalSnapshot,
   canonicalText,
+  canonicalWithPreferences,
   questionDigest,
   sha256,
   snapshotDigest,
+  snapshotDigestOf,
 } from '../../src/model/canonical.ts';
 import { resolveOptions } from '../../src/model/options.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
@@ -186,6 +188,16 @@ describe('digests', () => {
     expect(await sha256(new Uint8Array(0))).toBe(empty);
     expect(await sha256('é')).toBe(await sha256(new Uint8Array([0xc3, 0xa9])));
     expect(await snapshotDigest(BASE)).toBe(await sha256(canonicalText(BASE)));
+  });
+
+  test('are the same from the normal form that is solved', async () => {
+    for (let seed = 0; seed < 40; seed++) {
+      const snapshot = withPreferences(withPodRules(largerSnapshot(seed), seed), seed);
+      for (const options of [{}, { preferencePrice: '1' }])
+        expect(await snapshotDigestOf(canonicalWithPreferences(snapshot), options)).toBe(
+          await snapshotDigest(snapshot, options),
+        );
+    }
   });
 
   test('of a request depend on every option and the solver version, and on nothing else', async () => {

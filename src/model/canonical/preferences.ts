@@ -38,6 +38,12 @@ export function withPreferences(workload: Workload, canonical: Workload): Worklo
   };
 }
 
+export function hasPreferences(workload: Workload): boolean {
+  return [preferredTerms(workload), ...Object.values(podPreferences(workload))].some(
+    ({ length }) => length > 0,
+  );
+}
+
 function joinedWith<Name extends string, Required extends object, Term>(
   name: Name,
   required: Required | undefined,

@@ -175,19 +175,16 @@ export class Changes {
 
   #ranked(group: number): { node: number; total: number }[] {
     const open = this.#targets.filter((node) => this.#state.isOpen(group, node));
-    const ranked = this.#sample(open, group).map((node) => {
-      this.#measure.change(group, node, 1);
-      const { total } = this.#measure;
-      this.#measure.change(group, node, -1);
-      return { node, total };
-    });
+    const ranked = this.#measure.totalsAfter(group, this.#sample(open, group));
     this.work += ranked.length + (this.#targets.length >> 4);
     return ranked.sort((a, b) => a.total - b.total);
   }
 
   #findTargets(except = -1): void {
     const { hosted } = this.#state;
-    this.#targets = [...hosted.keys()].filter((n) => hosted[n] > 0 && n !== except && !this.#hasScarce(n));
+    this.#targets = [];
+    for (let n = 0; n < hosted.length; n++)
+      if (hosted[n] > 0 && n !== except && !this.#hasScarce(n)) this.#targets.push(n);
     this.work += hosted.length >> 4;
   }
 

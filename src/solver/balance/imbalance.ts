@@ -27,12 +27,16 @@ const GROUP_LABEL = /node-?(group|pool)|agentpool|instancegroup/;
 
 /** Counts members by key. */
 class Pairs {
-  readonly #counts = new Map<number, number>();
+  readonly #counts: Int32Array;
+
+  constructor(keys: number) {
+    this.#counts = new Int32Array(keys);
+  }
 
   /** Adds or removes one member. @returns the change in the number of pairs with the same key */
   change(key: number, by: 1 | -1): number {
-    const before = this.#counts.get(key) ?? 0;
-    this.#counts.set(key, before + by);
+    const before = this.#counts[key];
+    this.#counts[key] += by;
     return by > 0 ? before : 1 - before;
   }
 }
@@ -54,11 +58,11 @@ export class Imbalance {
   readonly #hosted: Int32Array;
   /** The sum of memory limits, in per cent of the node's memory, [node]. */
   readonly #limits: Float64Array;
-  readonly #inUse = new Pairs();
-  readonly #onNode = new Pairs();
-  readonly #inZone = new Pairs();
-  readonly #unrequested = new Pairs();
-  readonly #arrived = new Pairs();
+  readonly #inUse: Pairs;
+  readonly #onNode: Pairs;
+  readonly #inZone: Pairs;
+  readonly #unrequested: Pairs;
+  readonly #arrived: Pairs;
   #sum = 0;
 
   constructor(problem: Problem, given: Snapshot, options: ResolvedOptions) {
@@ -88,6 +92,9 @@ export class Imbalance {
     );
     this.#hosted = new Int32Array(problem.nodes);
     this.#limits = new Float64Array(problem.nodes);
+    [this.#inUse, this.#unrequested, this.#arrived] = [0, 1, 2].map(() => new Pairs(problem.nodes));
+    this.#onNode = new Pairs(problem.workloads * problem.nodes);
+    this.#inZone = new Pairs(problem.workloads * problem.locations);
     for (const [group, count] of problem.groupCount.entries())
       for (let i = 0; i < count; i++) this.#host(group, problem.groupNode[group], 1);
   }
@@ -98,8 +105,25 @@ export class Imbalance {
 
   /** Moves one replica of a group from its start node to a target, or back. */
   change(group: number, target: number, by: 1 | -1): void {
-    this.#pods.change(group, target, by);
     this.#host(group, this.#problem.groupNode[group], by > 0 ? -1 : 1);
+    this.#arrive(group, target, by);
+  }
+
+  /** The measure if one replica of the group moved to each of these nodes. */
+  totalsAfter(group: number, targets: readonly number[]): { node: number; total: number }[] {
+    this.#host(group, this.#problem.groupNode[group], -1);
+    const totals = targets.map((node) => {
+      this.#arrive(group, node, 1);
+      const { total } = this;
+      this.#arrive(group, node, -1);
+      return { node, total };
+    });
+    this.#host(group, this.#problem.groupNode[group], 1);
+    return totals;
+  }
+
+  #arrive(group: number, target: number, by: 1 | -1): void {
+    this.#pods.change(group, target, by);
     this.#host(group, target, by);
     this.#sum += COST.arrivals * this.#arrived.change(target, by);
   }

@@ -9,7 +9,11 @@ const SMALL = { replicas: 12, nodes: 8, work: 400_000 };
  * @param visit returns whether further moves could lead to something better. It stops once `isSpent()`.
  * @returns whether that covered every plan
  */
-export function enumerate(layout: Layout, workLimit: number, visit: (isSpent: () => boolean) => boolean): boolean {
+export function enumerate(
+  layout: Layout,
+  workLimit: number,
+  visit: (isSpent: () => boolean) => boolean,
+): boolean {
   const { problem, state } = layout;
   if (problem.movableReplicas > SMALL.replicas || problem.nodes > SMALL.nodes) return false;
   const limit = layout.work + Math.min(SMALL.work, workLimit);

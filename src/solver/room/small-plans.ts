@@ -9,7 +9,11 @@ import { Layout, type RoomProblem } from './layout.ts';
 const MOST_PODS = 8;
 
 /** The preferred end state among the given one and those of all schedules, as far as they can be tried. */
-export function bestSmallPlan(problem: RoomProblem, found: EndState, workLimit: number): { end: EndState; work: number } {
+export function bestSmallPlan(
+  problem: RoomProblem,
+  found: EndState,
+  workLimit: number,
+): { end: EndState; work: number } {
   const layout = new Layout(problem);
   let end = found;
   enumerate(layout, workLimit, () => {
@@ -26,7 +30,11 @@ export function bestSmallPlan(problem: RoomProblem, found: EndState, workLimit: 
  * Tries the places of the same pods after every schedule.
  * @returns bounds for all plans that start these pods, if all were tried
  */
-export function proveSmallPlan(problem: RoomProblem, found: EndState, workLimit: number): { bounds?: number[]; work: number } {
+export function proveSmallPlan(
+  problem: RoomProblem,
+  found: EndState,
+  workLimit: number,
+): { bounds?: number[]; work: number } {
   if (found.places.length > MOST_PODS) return { work: 0 };
   const layout = new Layout(problem);
   let least = scoreOfEnd(problem, found);
