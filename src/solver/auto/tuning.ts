@@ -152,8 +152,8 @@ export const SWAPS = {
   enoughGap: 0.01,
   perSquare: 100,
   most: 400_000,
-  fadesFrom: 20,
-  fadesTo: 60,
+  fadesFrom: 22,
+  fadesTo: 34,
   /** It returns to the best plan so many times within its limit. */
   stages: 4,
   /** With a work limit of the user's, it ends after this many stages without a gain. */
