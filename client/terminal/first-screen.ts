@@ -3,6 +3,7 @@ import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
 import type { Effects, Report, Step, StepId } from '../../src/planning/report/format.ts';
+import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
 import { gpuText, roomHeadline, roomOfferText } from '../../src/planning/report/room.ts';
@@ -160,7 +161,18 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
   const blocker = note(blockerText(report));
   const isReserved = report.nodesToRemove.length === 0 && Number(report.resilience.monthlyCost) > 0;
   const reserve = note(isReserved && `The reserve ${reserveCostText(report)}.`);
-  return [...steps, '', ...moves, ...blocker, ...reserve, ...wrong, ...offer, ...wrapped(more, width)];
+  const mix = note(report.freeMix !== undefined && sentence(freeMixText(report)));
+  return [
+    ...steps,
+    '',
+    ...mix,
+    ...moves,
+    ...blocker,
+    ...reserve,
+    ...wrong,
+    ...offer,
+    ...wrapped(more, width),
+  ];
 }
 
 /** The blocker that could free the most and that no step lifts. Without one, why no single remedy helps. */

@@ -4,6 +4,7 @@ import { isItemized } from '../../src/model/bill/statement.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
 import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
+import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { LEFT_TO_KARPENTER } from '../../src/planning/report/left-to-karpenter.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { reserveCostText, resilienceText } from '../../src/planning/report/resilience.ts';
@@ -115,7 +116,16 @@ export function adviceSummary(report: Report, width: number): string {
   const reserve: Line = ['Reserve', reserveCostText(report)];
   return [
     stepsTable(report, width),
-    render([['More', moreMovesText(report)], ['Room', roomOfferText(report)], reserve, ...lines], width),
+    render(
+      [
+        ['More', moreMovesText(report)],
+        ['Mix', freeMixText(report)],
+        ['Room', roomOfferText(report)],
+        reserve,
+        ...lines,
+      ],
+      width,
+    ),
   ]
     .filter(Boolean)
     .join('\n');

@@ -126,6 +126,11 @@ const NAMED_FLAGS = {
     'hourly cost of one byte in flight between replicas',
   ),
   'ignore-priority-below': option('ignorePriorityBelow', 'N', 'treat pods of lower priority as placeholders'),
+  'types-per-group': option(
+    'typesPerGroup',
+    'N',
+    'with --catalog: maximum new instance types per node group',
+  ),
   pool: {
     ...option('pools', 'LABEL=VALUE:MIN', 'minimum size of the node pool with this label; repeatable'),
     multiple: true,

@@ -8,6 +8,7 @@ import type { Communication, Preferences, Repair } from './problem/objective-ter
 import type { Reserve } from './problem/reserve-form.ts';
 import type { Room } from './problem/room-form.ts';
 import type { Traffic } from './problem/traffic.ts';
+import type { TypeLimit } from './problem/type-limit.ts';
 
 /**
  * A snapshot as the solvers see it: indices and exact integers in typed arrays, built once by
@@ -63,6 +64,7 @@ export interface Problem extends SideRules, Links {
   readonly reserve?: Reserve | undefined;
   /** Strategies ignore it: `src/solver/room` completes their plans. */
   readonly room?: Room | undefined;
+  readonly typeLimit?: TypeLimit | undefined;
   /** 1 where the price is known, [node]. */
   readonly priced: Uint8Array;
   /** Groups of one class have the same constraints on nodes, [group]. */

@@ -23,6 +23,7 @@ import { sideRulesOf } from './problem/side-rules.ts';
 import { speedsOf } from './problem/speeds.ts';
 import { trafficOf } from './problem/traffic.ts';
 import { indexedTariff, trafficChargesOf } from './problem/traffic-charges.ts';
+import { typeLimitOf } from './problem/type-limit.ts';
 import { volumeHolds } from './problem/volumes.ts';
 import type { Problem } from './problem.ts';
 import { byName } from './replicas/placement.ts';
@@ -97,6 +98,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     isNew: undefined,
     withoutNewNodes: undefined,
     from: options.from,
+    typeLimit: typeLimitOf(nodes, options),
     ...roomOf(snapshot, nodes, running, { groups, variants }, options),
     ...arrivals,
     preferences: preferencesOf(nodes, running, groups, arrivals, prices.moneyUnit, scale),

@@ -38,6 +38,7 @@ export const RULES = [
   'room',
   'peak-usage',
   'pool-minimum',
+  'types-per-group',
   'spot-allowed',
   'spot-share',
   'minimum-saving',

@@ -20,6 +20,8 @@ export interface Permissions extends RestartOptions {
   /** Also treats the snapshot's `spotCandidates` as opted in. */
   spot?: boolean | undefined;
   arm?: boolean | undefined;
+  /** Limits the new types of `catalog` and `arm`. */
+  typesPerGroup?: number | undefined;
   /** Plans as if every request of `rightSizing` had been lowered. */
   rightSize?: boolean | undefined;
   /** `empty-dir` is the only pin that can still be lifted after the conversion. */
@@ -36,7 +38,7 @@ export function permittedOffers({ alternatives }: Snapshot, { catalog, spot, arm
 
 /** The request with the permitted alternatives in force. Workloads that do not change keep their identity. */
 export function withPermissions({ snapshot, options }: PlanRequest, permissions: Permissions): PlanRequest {
-  const { catalog, spot, arm, allowRecreate, restarts, unpin, rightSize } = permissions;
+  const { catalog, spot, arm, allowRecreate, restarts, unpin, rightSize, typesPerGroup } = permissions;
   const own = options.openable ?? [];
   const named = new Set(own.map(({ name }) => name));
   // Where spot nodes are already allowed, allowing Arm includes its spot offers.
@@ -55,7 +57,7 @@ export function withPermissions({ snapshot, options }: PlanRequest, permissions:
     snapshot: unpin?.includes('empty-dir') ? withoutEmptyDirPins(optedIn) : optedIn,
     options: {
       ...options,
-      ...((catalog || spot || arm) && { openable }),
+      ...((catalog || spot || arm) && { openable, ...(typesPerGroup && { typesPerGroup }) }),
       ...(allowRecreate && { allowRecreate }),
       ...(restarts && { restarts }),
     },

@@ -89,12 +89,21 @@ function normalized({ snapshot: given, options }: PlanRequest, plan: Plan): Plan
     ignorePriorityBelow: ___,
     keepRoom: ____,
     makeRoom: _____,
+    typesPerGroup: ______,
     include,
     ...rest
   } = options;
-  const { objective } = plan.options;
+  const { objective, typesPerGroup } = plan.options;
   const snapshot = inForce(canonicalSnapshot(given, plan.options), plan.options, targetNodes(plan));
-  return { snapshot, options: { ...rest, objective, ...(include && { include: withOpened(include) }) } };
+  return {
+    snapshot,
+    options: {
+      ...rest,
+      objective,
+      ...(typesPerGroup && { typesPerGroup }),
+      ...(include && { include: withOpened(include) }),
+    },
+  };
 
   /** New nodes always take part, also under `include`. */
   function withOpened({ nodes, workloads }: NonNullable<Options['include']>) {
@@ -112,7 +121,7 @@ async function reasonsFor(
   engine: Engine,
 ): Promise<Explanation> {
   const limit = settings.workLimit ?? DEFAULT_REASONS_WORK_LIMIT;
-  const solver = new WhatIfSolver(engine);
+  const solver = new WhatIfSolver(engine, plan.options.openable);
   solver.limit = limit;
   solver.moves = plan.slots.flatMap(({ moves }, at) =>
     moves.map(({ workload, from, to }) => ({ workload, from, to, slot: at + 1 })),

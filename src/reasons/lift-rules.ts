@@ -5,7 +5,7 @@ import { nodeCapacity, transientCapacity } from './rules/capacity.ts';
 import { deviceCapacity, gpuHeadroom } from './rules/gpus.ts';
 import { latency } from './rules/latency.ts';
 import { movable } from './rules/movable.ts';
-import { excluded, maxDowntime, maxMoves, maxSlots, surge } from './rules/move-options.ts';
+import { excluded, maxDowntime, maxMoves, maxSlots, surge, typesPerGroup } from './rules/move-options.ts';
 import { disruptionBudget, resourceQuota } from './rules/namespaces.ts';
 import { nodeNotReady, nodeUnschedulable, pricedTarget } from './rules/nodes.ts';
 import { pathLatency } from './rules/path-latency.ts';
@@ -58,6 +58,7 @@ export const LIFT_RULES: readonly LiftRule[] = [
   gpuHeadroom,
   reserve,
   poolMinimum,
+  typesPerGroup,
   drain,
   excluded,
   workloadPerSlot,

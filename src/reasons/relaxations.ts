@@ -21,6 +21,7 @@ const RELAXABLE_RULES = [
   'max-downtime',
   'headroom',
   'pool-minimum',
+  'types-per-group',
   'keep-spread',
   'excluded',
   'surge',
@@ -73,6 +74,7 @@ const ONE_MORE: Record<string, string> = {
   'nodes-per-slot': 'allow one more node to be disrupted per slot',
   'replicas-per-slot': 'allow one more move per slot',
   'workload-per-slot': 'allow one more move per workload and slot',
+  'types-per-group': 'allow one more new instance type per node group',
   'max-downtime': 'allow downtime for one more replica',
 };
 

@@ -1,7 +1,10 @@
+import type { OpenablePool } from '../model/options/openable.ts';
 import { resolveOptions } from '../model/options.ts';
 import type { Level } from '../model/plan.ts';
+import { typeLimitOf } from '../model/problem/type-limit.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import type { PlanRequest } from '../model/read-question.ts';
+import { byName } from '../model/replicas/placement.ts';
 import { toProblem } from '../model/to-problem.ts';
 import { pipeline } from '../solver/auto/pipeline.ts';
 import { proverFor } from '../solver/auto/prover.ts';
@@ -15,6 +18,8 @@ import { fitsNodes } from '../solver/room/fit-nodes.ts';
 import { EMPTY_SCHEDULE } from '../solver/schedule.ts';
 import { search } from '../solver/search/index.ts';
 import type { StepResult, Strategy } from '../solver/strategy.ts';
+import { keepsLimit } from '../solver/type-limit/choose.ts';
+import { limitedStep } from '../solver/type-limit/limited-step.ts';
 import { construct, type NamedMove, replayed } from './construct.ts';
 import { type Demand, meetsDemand, onlyDemand, withDemand, withMovers } from './demand.ts';
 import { isImpossible, lacksRoomForReserve } from './impossible.ts';
@@ -73,6 +78,7 @@ export interface Estimate {
  */
 export class WhatIfSolver {
   readonly #engine: Engine;
+  readonly #openable: OpenablePool[];
   /** The moves of the explained plan. Greedy plans start from them. */
   moves: readonly NamedMove[] = [];
   /** Work units left for the question at hand. */
@@ -81,7 +87,9 @@ export class WhatIfSolver {
   /** Set when a proof is not tried because too little work is left. The caller resets it. */
   hasSkippedProof = false;
 
-  constructor(engine: Engine) {
+  /** @param openable the pools of the new nodes, which the requests list as ordinary ones */
+  constructor(engine: Engine, openable: OpenablePool[] = []) {
+    this.#openable = openable;
     this.#engine = engine;
   }
 
@@ -219,7 +227,8 @@ export class WhatIfSolver {
     if (this.limit <= 0) return undefined;
     const problem = toProblem(snapshot, resolveOptions(snapshot, { ...options, from: undefined }));
     this.#spend(translationWork(problem));
-    return problem;
+    const nodes = snapshot.nodes.toSorted((a, b) => byName(a.name, b.name));
+    return { ...problem, typeLimit: typeLimitOf(nodes, { ...options, openable: this.#openable }) };
   }
 
   /** Runs a strategy until it has the answer, ends, or uses up the work. Undefined if no work was left. */
@@ -235,12 +244,15 @@ export class WhatIfSolver {
       return emptyResult(problem);
     const strategy = chosenStrategy ?? proverFor(problem) ?? search;
     if (!chosenStrategy && !this.#mayProve(problem)) return undefined;
-    let state = strategy.start(problem);
-    for (;;) {
-      const result = await strategy.step(problem, state, Math.min(STEP_WORK, this.limit), this.#engine);
-      this.#spend(result.work);
+    const start = this.spent;
+    const step = async (searched: Problem, state: Uint8Array | undefined, units: number) => {
+      const found = await strategy.step(searched, state ?? strategy.start(searched), units, this.#engine);
+      this.#spend(found.work);
+      return { ...found, work: this.spent - start };
+    };
+    for (let result: StepResult | undefined; ; ) {
+      result = await limitedStep(problem, result, Math.min(STEP_WORK, this.limit), step);
       if (result.done || isAnswered(result) || this.limit <= Math.max(0, end)) return result;
-      state = result.state;
     }
   }
 
@@ -256,7 +268,9 @@ export class WhatIfSolver {
   #greedyPlan(problem: Problem, demand: Demand, first?: readonly NamedMove[]): Schedule | undefined {
     const { schedule, work } = construct(problem, demand, first);
     this.#spend(work);
-    return schedule && isFeasible(problem, schedule) ? schedule : undefined;
+    return schedule && isFeasible(problem, schedule) && keepsLimit(problem.typeLimit, schedule)
+      ? schedule
+      : undefined;
   }
 
   /** The explained plan, if it is valid for this relaxed problem. */

@@ -6,6 +6,7 @@ import { boundsWithFinalRules, isPreferred, scoreOf, withinFinalRules, withinRes
 import { keepsRoom } from './room/keep-room.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome, StepResult, Strategy } from './strategy.ts';
+import { type LimitedRun, limitedStep } from './type-limit/limited-step.ts';
 
 /** Work units per step. This does not change the sequence of iterations, only how often the work limit is checked. */
 export const STEP = 1_000_000;
@@ -13,7 +14,7 @@ export const STEP = 1_000_000;
 export const SHORT_STEP = 150_000;
 
 /** A run between two steps. It is plain data, so it can be stored and resumed elsewhere (`run-state.ts`). */
-export interface Run extends StepResult {
+export interface Run extends LimitedRun {
   /** Work units of all steps so far. Likewise, `engineFailed` holds the first failure of any step. */
   work: number;
 }
@@ -59,11 +60,16 @@ export async function nextStep(
   if (Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0)
     return { ...byEndState(problem, nothingMayMove(problem)), work: 0 };
   const spent = before?.work ?? 0;
-  const state = before?.state ?? strategy.start(problem);
-  const found = await strategy.step(problem, state, Math.min(units, workLimit - spent), engine, workLimit);
-  const step = strategy.keepsReserve || strategy.breaksRules ? found : byEndState(problem, found, before);
-  const engineFailed = before?.engineFailed ?? step.engineFailed;
-  return { ...step, work: spent + step.work, ...(engineFailed !== undefined && { engineFailed }) };
+  const stepOn = async (searched: Problem, state: Uint8Array | undefined, most: number): Promise<Run> => {
+    const work = Math.min(most, workLimit - spent);
+    const found = await strategy.step(searched, state ?? strategy.start(searched), work, engine, workLimit);
+    const step = strategy.keepsReserve || strategy.breaksRules ? found : byEndState(searched, found, before);
+    const engineFailed = before?.engineFailed ?? step.engineFailed;
+    return { ...step, work: spent + step.work, ...(engineFailed !== undefined && { engineFailed }) };
+  };
+  return strategy.breaksRules
+    ? stepOn(problem, before?.state, units)
+    : limitedStep(problem, before, units, stepOn);
 }
 
 /** Judges the plan of a strategy that ignores the reserve and pending pods by its end state, and cuts it down. */

@@ -41,6 +41,7 @@ import { EMPTY_SCHEDULE } from './schedule.ts';
 import { strategyFor } from './strategies.ts';
 import type { Outcome, Strategy } from './strategy.ts';
 import { type Identity, toPlan } from './to-plan.ts';
+import { withTypesOf } from './type-limit/limited-step.ts';
 
 export interface Solution {
   plan: Plan;
@@ -191,7 +192,8 @@ function problemOf(canonical: Snapshot, resolved: ResolvedOptions): Problem {
 }
 
 /** Converts a finished run into an unchecked plan, with its warnings. */
-export function draft({ canonical, resolved, identity, problem }: Prepared, run: Ended): Plan {
+export function draft({ canonical, resolved, identity, problem: whole }: Prepared, run: Ended): Plan {
+  const problem = withTypesOf(whole, run.schedule);
   const { outcome, warnings: savingWarnings } = worthwhile(
     problem,
     resolved,

@@ -60,6 +60,7 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
     ...(restarts && drawnRestarts(inner)),
     ...(isEvictable && inner % 4 > 0 && { restarts: 'evictable' as const }),
     ...(openable.length > 0 && { openable }),
+    ...(openable.length > 1 && inner % 2 === 0 && { typesPerGroup: 1 }),
     ...(draw.chance(0.35) && { reserve: drawnReserve(snapshot, inner) }),
     ...(hasGpus && draw.chance(0.2) && { gpuHeadroom: { cpu: 1 } }),
     ...(draw.chance(0.1) && { maxMoves: draw.int(0, 2) }),

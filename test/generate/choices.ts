@@ -42,6 +42,16 @@ export function drawnChoices(snapshot: Snapshot, seed: number): Options {
   return { ...chosen, ...(mayRepair && { repair: true }) };
 }
 
+/** Two or three new instance types, of which a plan may use one, or sometimes two of three. */
+export function drawnTypes(seed: number): Pick<Options, 'openable' | 'typesPerGroup'> {
+  const draw = random(seed + 7_000_003);
+  const names = ['small', 'large', 'other'].slice(0, draw.int(2, 3));
+  return {
+    openable: names.map((name) => ({ ...drawPool(draw), name, count: 1 })),
+    typesPerGroup: names.length > 2 && draw.chance(0.3) ? 2 : 1,
+  };
+}
+
 /** The same deployment with spot nodes (40) and workloads that allow them (60), most of these up to a share. */
 export function withSpot(snapshot: Snapshot, seed: number): Snapshot {
   const draw = random(seed + 6_000_011);

@@ -53,6 +53,13 @@ export function endBreaches(deployed: Deployed, add: Add): void {
     );
     if (inUse.length < minimum) add('pool-minimum', 0, name, minimum - inUse.length);
   }
+  // The drawn pools name no type or group, so each is a type of its own in one group.
+  const types = (options.openable ?? []).filter(
+    ({ name, capacityType }) =>
+      capacityType !== 'spot' && [...end.values()].some((node) => node.startsWith(`${name}-new-`)),
+  );
+  const tooMany = types.length - (options.typesPerGroup ?? types.length);
+  if (tooMany > 0) add('types-per-group', 0, 'typesPerGroup', tooMany);
   const moves = slots.flatMap((slot) => slot.moves).length;
   const saved = paidFor(deployed, standing(start)) - paidFor(deployed, standing(end));
   const { plan, perMove } = options.minimumSaving ?? {};

@@ -6,7 +6,7 @@ import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { RULES } from '../../src/model/violation.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { withBandwidth } from '../generate/bandwidth.ts';
-import { drawnChoices, withSpot } from '../generate/choices.ts';
+import { drawnChoices, drawnTypes, withSpot } from '../generate/choices.ts';
 import { drawnRestarts, withKindRules } from '../generate/kind-rules.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { withNodeRules } from '../generate/node-rules.ts';
@@ -67,6 +67,7 @@ function question(seed: number): { draw: Random; snapshot: Snapshot; options: Op
       ...(hasKinds && draw.chance(0.9) && drawnRestarts(seed)),
       ...(seed % 8 === 5 && { exclude: drawnExclusion(draw, snapshot) }),
       ...(seed % 3 === 1 && drawnChoices(snapshot, seed)),
+      ...(seed % 6 === 0 && snapshot.nodes.length > 1 && drawnTypes(seed)),
       ...(seed % 4 === 1 && seed % 16 !== 5 && { communicationPrice: COMMUNICATION_PRICES[seed % 3] }),
       ...(hasBandwidth && draw.chance(0.5) && { bandwidthHeadroom: draw.int(0, 60) }),
       ...(isPreferring && { preferencePrice: PREFERENCE_PRICES[seed % PREFERENCE_PRICES.length] }),
@@ -198,8 +199,8 @@ describe('the checker and the second replay agree', { timeout: 600_000 }, () => 
       const breached = agreed('senseless', snapshot, { options, plan: senselessPlan(draw, snapshot) });
       for (const rule of rulesOf(breached)) count(rules, rule);
     }
-    // These plans are short, empty few nodes and claim nothing.
-    const rarely = ['pool-minimum', 'claims', 'saving-curve'];
+    // These plans are short, empty few nodes, open none and claim nothing.
+    const rarely = ['pool-minimum', 'types-per-group', 'claims', 'saving-curve'];
     expect(REPLAYED.filter((rule) => (rules.get(rule) ?? 0) < 10)).toEqual(rarely);
   });
 

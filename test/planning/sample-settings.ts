@@ -79,6 +79,7 @@ export const SAMPLE_SETTINGS: Record<SettingName, Sample> = {
   ignorePriorityBelow: scalar('--ignore-priority-below', -5),
   preferencePrice: scalar('--preference-price', '0.001'),
   communicationPrice: scalar('--communication-price', '0.001'),
+  typesPerGroup: scalar('--types-per-group', 1),
   bandwidthHeadroom: scalar('--bandwidth-headroom', 10),
   target: asJson('--target', [{ workload: 'shop/web', nodes: { a: 1, b: 1 } }]),
   from: asJson('--from', {

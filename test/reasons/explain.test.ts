@@ -380,6 +380,31 @@ test('a node that is opened is kept because it pays, and one that may be opened 
   ]);
 });
 
+test('the limit on new types is a reason, and relaxing it has a saving', async () => {
+  const snapshot: Snapshot = {
+    nodes: [{ name: 'n1', pricePerHour: 10, allocatable: { cpu: 5, memory: 5 } }],
+    workloads: [
+      { name: 'a', requests: { cpu: 4, memory: 1 }, replicas: { n1: 1 } },
+      { name: 'b', requests: { cpu: 1, memory: 4 }, replicas: { n1: 1 } },
+    ],
+  };
+  const openable = snapshot.workloads.map(({ name, requests }) => ({
+    name,
+    count: 2,
+    pricePerHour: 1,
+    allocatable: requests,
+  }));
+  const { nodes, relaxations } = await ask(snapshot, { openable, typesPerGroup: 1 });
+  expect(nodes).toMatchObject([
+    {
+      node: 'n1',
+      state: 'kept',
+      reasons: [{ message: 'a node group is limited to 1 new type; short by 1 new type' }],
+    },
+  ]);
+  expect(relaxations).toMatchObject([{ rule: 'types-per-group', saves: '8' }]);
+});
+
 test('the obstacles to emptying several nodes at once are minimal', async () => {
   const snapshot = deployment();
   const none = await ask(snapshot, {}, { empty: ['n1', 'n2'] });

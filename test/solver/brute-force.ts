@@ -82,6 +82,7 @@ export function reachable(given: Snapshot, latencyIn: LatencyMode, options: Opti
         const atEnd = new Set([
           ...(latencyIn === 'end' ? ['latency', 'path-latency'] : []),
           'pool-minimum',
+          'types-per-group',
           'minimum-saving',
         ]);
         if (!broken.isSubsetOf(atEnd)) continue;

@@ -2,6 +2,7 @@ import type { Node } from 'kubernetes-types/core/v1';
 import type { JsonRecord } from '../../input/record.ts';
 import { ErrorList } from '../../model/input/error-list.ts';
 import type { NodeSelectorRequirement, Taint } from '../../model/scheduling/node-scheduling.ts';
+import { GROUP_LABELS } from '../../model/values/node-groups.ts';
 import { type Amounts, NO_AMOUNTS, ONE, plus } from '../input/amounts.ts';
 import { readDump } from '../input/dump.ts';
 import { isLabelValue } from '../input/label-syntax.ts';
@@ -12,20 +13,7 @@ import { NODE_POOLS_COMMAND, Warnings } from '../warnings.ts';
 import { NODE_POOL, type NodePool, readNodePool } from './node-pool.ts';
 import { typeLabelPrefix } from './type-labels.ts';
 
-export { NODE_POOL };
-
-/** Labels that name a node's group. */
-export const GROUP_LABELS = [
-  NODE_POOL,
-  'eks.amazonaws.com/nodegroup',
-  'alpha.eksctl.io/nodegroup-name',
-  'cloud.google.com/gke-nodepool',
-  'kubernetes.azure.com/agentpool',
-  'agentpool',
-  'kops.k8s.io/instancegroup',
-  'doks.digitalocean.com/node-pool',
-  'hcloud/node-group',
-];
+export { GROUP_LABELS, NODE_POOL };
 
 /** Labels of one machine or its place, which other nodes of the group need not have. */
 const NOT_INHERITED = /hostname|zone|instance-(type|id)|reservation|^restow\.dev\//;

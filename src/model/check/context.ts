@@ -1,3 +1,4 @@
+import type { NewType } from '../options/types-per-group.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Level, Plan, PlanClaim, Slot } from '../plan.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -14,6 +15,8 @@ export interface CheckContext {
   readonly replay: Replay;
   /** With `makeRoom` or `keepRoom`: the snapshot in force, and the pods that want a place. */
   readonly room?: { readonly snapshot: Snapshot; readonly demand: readonly RoomDemand[] } | undefined;
+  /** With `typesPerGroup`: the types that it counts, by pool. */
+  readonly newTypes?: ReadonlyMap<string, NewType> | undefined;
   /** The snapshot's digest, if the caller has it. */
   readonly snapshotDigest: string | undefined;
   /** Lazy, because a plan that claims no figures does not need it. */

@@ -1,5 +1,6 @@
 import { inForce, targetNodes } from '../options/in-force.ts';
 import { isCatalog } from '../options/openable.ts';
+import { newTypesOf } from '../options/types-per-group.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { PlanClaim } from '../plan.ts';
 import { byName } from '../replicas/placement.ts';
@@ -53,6 +54,7 @@ import { surge } from './surge.ts';
 import { taintToleration } from './taint-toleration.ts';
 import { topologySpread } from './topology-spread.ts';
 import { transientCapacity } from './transient-capacity.ts';
+import { typesPerGroup } from './types-per-group.ts';
 import { uplinkBandwidth } from './uplink-bandwidth.ts';
 import { volumeNodeAffinity } from './volume-node-affinity.ts';
 import { volumeRestrictions } from './volume-restrictions.ts';
@@ -94,6 +96,7 @@ export const CHECKS: Record<Rule, (context: CheckContext) => Violation[]> = {
   room,
   'peak-usage': peakUsage,
   'pool-minimum': poolMinimum,
+  'types-per-group': typesPerGroup,
   'spot-allowed': spotAllowed,
   'spot-share': spotShare,
   'minimum-saving': minimumSaving,
@@ -159,6 +162,7 @@ function checkOn(
     options.makeRoom || options.keepRoom
       ? { snapshot: given, demand: roomDemand(given, options) }
       : undefined;
+  const newTypes = options.typesPerGroup ? newTypesOf(given.nodes, options.openable ?? []) : undefined;
   const check = (plan: PlanClaim): CheckResult => {
     const replayed = replay(indexed, plan);
     let numbers: Recomputed | undefined;
@@ -184,6 +188,7 @@ function checkOn(
       plan,
       replay: replayed,
       room: waiting,
+      newTypes,
       recomputed,
       snapshotDigest,
       violationsOf: (part) => check(part).violations,

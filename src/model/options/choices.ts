@@ -17,6 +17,7 @@ import { Reserve, type ReserveParts, resolveReserve } from './reserve.ts';
 import { type RestartOptions, Restarts } from './restarts.ts';
 import { KeepRoom, MakeRoom } from './room.ts';
 import { resolveTarget, Target } from './target.ts';
+import { TypesPerGroup } from './types-per-group.ts';
 
 export const CommunicationPrice = Money.describe(
   'Hourly price of one byte in flight in the final placement. Affects the objective, not the bill. Default: none.',
@@ -36,6 +37,7 @@ export const choices = {
   reserve: Reserve.optional(),
   pools: Pools.optional(),
   openable: Openable.optional(),
+  typesPerGroup: TypesPerGroup.optional(),
   minimumSaving: MinimumSaving.optional(),
   ignorePriorityBelow: IgnorePriorityBelow.optional(),
   preferencePrice: PreferencePrice.optional(),
@@ -58,6 +60,7 @@ export interface Choices {
   reserve?: Reserve | undefined;
   pools?: Pool[] | undefined;
   openable?: OpenablePool[] | undefined;
+  typesPerGroup?: number | undefined;
   minimumSaving?: MinimumSaving | undefined;
   ignorePriorityBelow?: number | undefined;
   preferencePrice?: string | number | undefined;
@@ -82,6 +85,7 @@ export interface ResolvedChoices {
   reserve?: ReserveParts;
   pools?: Pool[];
   openable?: OpenablePool[];
+  typesPerGroup?: number;
   minimumSaving?: ResolvedMinimumSaving;
   ignorePriorityBelow?: number;
   preferencePrice?: string;
@@ -114,6 +118,8 @@ export function resolveChoices(snapshot: Snapshot, given: Choices, movable: numb
     reserve: resolveReserve(given.reserve),
     pools: resolvePools(snapshot, given.pools ?? []),
     openable: resolveOpenable(given.openable ?? []),
+    typesPerGroup:
+      given.openable?.length && !given.makeRoom && !given.target?.length ? given.typesPerGroup : undefined,
     minimumSaving: resolveMinimumSaving(snapshot, given.minimumSaving ?? {}, keep?.nodes ?? []),
     ignorePriorityBelow: given.ignorePriorityBelow,
     preferencePrice: resolvePreferencePrice(given.preferencePrice),

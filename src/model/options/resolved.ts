@@ -55,6 +55,7 @@ export const ResolvedOptionsEcho = z
     reserve: ReserveParts.optional(),
     pools: Pools.optional(),
     openable: Openable.optional(),
+    typesPerGroup: z.int().optional(),
     minimumSaving: z
       .strictObject({ plan: Amount.optional(), perMove: Amount.optional() })
       .meta({ id: 'ResolvedMinimumSaving' })

@@ -10,6 +10,19 @@ import { Money, Quantity } from './amounts.ts';
 import { Devices } from './devices.ts';
 import { LocationName, PlainName, ResourceName } from './names.ts';
 
+/** Labels that name a node's group. */
+export const GROUP_LABELS = [
+  'karpenter.sh/nodepool',
+  'eks.amazonaws.com/nodegroup',
+  'alpha.eksctl.io/nodegroup-name',
+  'cloud.google.com/gke-nodepool',
+  'kubernetes.azure.com/agentpool',
+  'agentpool',
+  'kops.k8s.io/instancegroup',
+  'doks.digitalocean.com/node-pool',
+  'hcloud/node-group',
+];
+
 /** Rule pool-minimum. */
 export const Pool = z
   .strictObject({

@@ -119,6 +119,7 @@ export type StepId = (typeof STEP_IDS)[number];
 const StepRequest = z
   .strictObject({
     catalog: z.boolean().optional(),
+    typesPerGroup: z.int().optional(),
     restarts: Restarts.optional(),
     allowRecreate: z.boolean().optional(),
     unpin: z.array(z.string()).optional(),
@@ -377,6 +378,17 @@ export const Report = z
         id: 'MoreMoves',
         description:
           'A plan with a twentieth of the price of a move. Present where it saves at least 2 % of the bill more.',
+      })
+      .optional(),
+    freeMix: z
+      .strictObject({
+        monthlySaving: Amount.describe('What it saves beyond the step `instance-types`.'),
+        flags: z.array(z.string()).describe('Arguments to add to `restow plan`.'),
+      })
+      .meta({
+        id: 'FreeMix',
+        description:
+          'A plan with any number of new instance types per node group. Present where a short search finds a cheaper one.',
       })
       .optional(),
     room: z

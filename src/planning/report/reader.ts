@@ -29,6 +29,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   },
   '--right-size': { page: '"Lower requests"', agent: 'the patches' },
   '--spot': { page: '"Spot nodes"', agent: 'planning.spot: true' },
+  '--types-per-group $': { page: 'the option typesPerGroup: $', agent: 'planning.typesPerGroup: $' },
   '--unpin $': { page: '"Unpin $"', agent: 'planning.unpin: [$]' },
   '--work-limit': { page: '"Search effort"', agent: 'policy.workLimit' },
   '-o patches': { page: '"Requests to lower"', agent: 'restow plan -o patches' },

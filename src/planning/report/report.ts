@@ -18,6 +18,7 @@ import { headlineOf, isPackedBlindly, nextOf, TIGHT_PACKING } from './advice.ts'
 import { billToday } from './bill-today.ts';
 import { blockersOf } from './blockers.ts';
 import type { Report, ReportWarning, Step } from './format.ts';
+import { freeMix, freeMixText } from './free-mix.ts';
 import { leftToKarpenter } from './left-to-karpenter.ts';
 import { moreMoves, moreMovesText } from './move-price.ts';
 import { clusterOf, reportNodes, withOtherResources } from './nodes.ts';
@@ -75,6 +76,7 @@ export async function completeReport(
     steps,
     unreserved,
     await moreMoves(first, withTypes, types?.flags ?? [], solve),
+    await freeMix(first, types, solve),
   );
   const offer = await roomOffer(first, report.resilience, solve);
   if (!offer) return report;
@@ -97,6 +99,7 @@ export function reportOn(
   further: readonly Step[] = [],
   unreserved?: Plan,
   more?: Report['moreMoves'],
+  mix?: Report['freeMix'],
 ): Report {
   const { snapshot } = request;
   const reasons = simpleReasons(snapshot, plan);
@@ -120,6 +123,7 @@ export function reportOn(
   const resilience = resilienceReport({ request, plan }, unreserved);
   const room = plan.options.makeRoom ? { room: withManifests(roomOf(plan), { request, plan }) } : {};
   const isTight = isPackedBlindly(snapshot, cluster);
+  const others = { ...(more && { moreMoves: more }), ...(mix && { freeMix: mix }) };
   const saving = {
     currency: plan.cost.currency,
     monthlySaving: formatMoney(before - after),
@@ -139,13 +143,13 @@ export function reportOn(
     cluster,
     resilience,
     steps,
-    ...(more && { moreMoves: more }),
+    ...others,
     ...room,
     blockers: blockersOf(snapshot, plan),
     next: nextOf({ plan, steps, warnings, ...room }, snapshot),
     nodesToRemove: nodesToRemove(plan),
     ...groupChangesOf(plan, snapshot),
-    facts: factsOf(plan, resilience, more, gpuText(cluster)),
+    facts: factsOf(plan, resilience, others, gpuText(cluster)),
     caveats: [...caveatsOf(plan, unpriced, warnings), ...(isTight ? [TIGHT_PACKING] : [])],
     warnings,
     risks: risksOf({ request, plan }, { warnings, resilience, isTight }),
@@ -210,7 +214,7 @@ function warningsOf(request: PlanRequest, plan: Plan): ReportWarning[] {
 function factsOf(
   plan: Plan,
   resilience: Report['resilience'],
-  more: Report['moreMoves'],
+  others: Pick<Report, 'moreMoves' | 'freeMix'>,
   gpus: string,
 ): string[] {
   const cost = reserveCostText({ resilience, currency: plan.cost.currency });
@@ -221,7 +225,7 @@ function factsOf(
     gpus && `GPUs: ${gpus}`,
     plan.options.makeRoom ? '' : resilienceText(resilience),
     cost && `the reserve ${cost}`,
-    moreMovesText({ moreMoves: more, currency: plan.cost.currency }),
+    ...[moreMovesText, freeMixText].map((text) => text({ ...others, currency: plan.cost.currency })),
   ]
     .filter(Boolean)
     .map(sentence);

@@ -43,7 +43,7 @@ export const STEPS: readonly StepRule[] = [
   {
     id: 'instance-types',
     title: 'Cheaper instance types',
-    options: () => ({ catalog: true }),
+    options: (request) => ({ catalog: true, ...oneTypePerGroup(request) }),
     lacks: (request) => lacksOffers(request, 'standard', 'instance types'),
     appliesTo: (_, { opened = [] }) => opened.length > 0,
     risk: (_, plan) =>
@@ -88,7 +88,7 @@ export const STEPS: readonly StepRule[] = [
   {
     id: 'spot',
     title: 'Spot nodes',
-    options: () => ({ spot: true }),
+    options: (request) => ({ spot: true, ...oneTypePerGroup(request) }),
     isUsed: ({ snapshot }, plan) =>
       receivingNodes(snapshot, plan).some(({ capacityType }) => capacityType === 'spot'),
     lacks: (request) =>
@@ -101,7 +101,7 @@ export const STEPS: readonly StepRule[] = [
   {
     id: 'arm',
     title: 'Arm nodes',
-    options: () => ({ arm: true }),
+    options: (request) => ({ arm: true, ...oneTypePerGroup(request) }),
     isUsed: ({ snapshot }, { opened = [] }) => {
       const pools = snapshot.alternatives?.offers.flatMap(({ kind, pool }) => (kind === 'arm' ? pool : []));
       const find = openedIn(pools ?? []);
@@ -120,6 +120,12 @@ export const STEPS: readonly StepRule[] = [
     requires: () => 'Build the images for arm64, and allow both architectures in their node affinity.',
   },
 ];
+
+/** Outside Karpenter, every new type is a node group that someone must create. A request with new nodes has made its choice. */
+function oneTypePerGroup({ snapshot, options }: PlanRequest): StepOptions {
+  const hasGroups = snapshot.alternatives?.offers.some(({ pool: { labels = {} } }) => !(NODE_POOL in labels));
+  return hasGroups && !options.openable?.length && !options.typesPerGroup ? { typesPerGroup: 1 } : {};
+}
 
 function receivingNodes(snapshot: Snapshot, plan: Plan): Node[] {
   const targets = new Set(targetNodes(plan));

@@ -147,9 +147,11 @@ async function tryStep(
 export function briefly({ request, plan }: Solved): PlanRequest {
   const { snapshot, options } = withoutEarlier(request);
   const replicas = totalReplicas(snapshot.workloads);
+  // A limit on types needs a second search, after that of a free mix.
+  const least = (BRIEF_WORK.base + BRIEF_WORK.perReplica * replicas) * (options.typesPerGroup ? 2 : 1);
   const workLimit = Math.min(
     options.workLimit ?? DEFAULT_WORK_LIMIT,
-    Math.max(BRIEF_WORK.base + BRIEF_WORK.perReplica * replicas, Math.round(plan.work * BRIEF_WORK.share)),
+    Math.max(least, Math.round(plan.work * BRIEF_WORK.share)),
   );
   return { snapshot, options: { ...options, workLimit, savingCurve: false } };
 }
@@ -189,7 +191,7 @@ function differs(before: PlanRequest, after: PlanRequest): boolean {
 }
 
 function flagsOf(
-  { catalog, restarts, allowRecreate, unpin, rightSize, spot, arm }: StepOptions,
+  { catalog, typesPerGroup, restarts, allowRecreate, unpin, rightSize, spot, arm }: StepOptions,
   { options }: Plan,
 ): string[] {
   const mayRestart =
@@ -197,6 +199,7 @@ function flagsOf(
     (restarts === 'replicated' && (allowRecreate || options.allowRecreate));
   return [
     ...(catalog ? ['--catalog'] : []),
+    ...(typesPerGroup ? ['--types-per-group', String(typesPerGroup)] : []),
     ...(restarts && !mayRestart ? ['--restarts', restarts] : []),
     ...(allowRecreate && !options.allowRecreate ? ['--allow-recreate'] : []),
     ...(unpin ? ['--unpin', unpin.join(',')] : []),

@@ -150,6 +150,7 @@ const LIMITS: Readonly<Record<string, string>> = {
   keepRoom: 'room for pending pods',
   gpuHeadroom: 'CPU and memory for idle GPUs',
   pools: 'node group minimums',
+  typesPerGroup: 'the number of new types per node group',
   reserve: 'the reserve',
   latencyIn: 'latency limits during the moves',
   workLimit: 'the length of the search',

@@ -59,7 +59,7 @@ export const surge: LiftRule = {
  */
 function limit(
   rule: string,
-  option: 'maxMoves' | 'maxSlots' | 'maxDowntime',
+  option: 'maxMoves' | 'maxSlots' | 'maxDowntime' | 'typesPerGroup',
   unit: string,
   template: string,
 ): LiftRule {
@@ -98,4 +98,10 @@ function mayMove({ snapshot, options }: PlanRequest) {
 
 export const maxMoves = limit('max-moves', 'maxMoves', 'moves', 'the plan is limited to N');
 export const maxSlots = limit('slot-used', 'maxSlots', 'slots', 'the plan is limited to N');
+export const typesPerGroup = limit(
+  'types-per-group',
+  'typesPerGroup',
+  'new types',
+  'a node group is limited to N',
+);
 export const maxDowntime = limit('max-downtime', 'maxDowntime', 'replicas', 'downtime is limited to N');

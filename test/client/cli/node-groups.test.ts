@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { RESOURCES } from '../../../client/cluster/resources.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
 import { groupChangeText } from '../../../src/planning/report/wording.ts';
-import { machine } from '../../kubernetes/machines.ts';
+import { machine, requesting } from '../../kubernetes/machines.ts';
 import { controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { served } from '../served.ts';
 import { harness, NO_RESERVE, priced, TYPE } from './harness.ts';
@@ -130,6 +131,25 @@ test('without any file, the report names smaller types and the groups to change'
   );
   const { opened } = await plan(dump, '--catalog', '--offer', 'burstable', '--reserve', 'none');
   expect(opened?.[0].node).toMatch(/^shop-t3a-/);
+});
+
+test('the steps give a node group one new type, and say what a free mix adds', async () => {
+  const zone = (name: string, requests: Record<string, string>) => [
+    machine(name, 'r6i.8xlarge', { [GROUP]: 'shop', [ZONE]: name }),
+    ...deployment(name, [name], requesting(requests, { nodeSelector: { [ZONE]: name } })),
+  ];
+  const dump = file(list(zone('a', { cpu: '7', memory: '2Gi' }), zone('b', { cpu: '1', memory: '50Gi' })));
+  const created = ({ groupChanges = [] }: Pick<Report, 'groupChanges'>) =>
+    new Set(groupChanges.flatMap(({ action, instanceType }) => (action === 'create' ? instanceType : [])))
+      .size;
+  const { steps, freeMix } = await report(dump);
+  const { flags, monthlyCost } = steps[1];
+  expect([flags, created(steps[1])]).toEqual([['--catalog', '--types-per-group', '1'], 1]);
+  expect((await report(dump, ...flags, '--steps', 'none')).monthlyBill.after).toBe(monthlyCost);
+  const mixed = await report(dump, '--catalog', '--steps', 'arm');
+  expect(created(mixed)).toBeGreaterThan(1);
+  expect(mixed.steps[1].flags).toEqual(['--arm']);
+  expect(Number(freeMix?.monthlySaving)).toBeCloseTo(Number(monthlyCost) - Number(mixed.monthlyBill.after));
 });
 
 test('the first step that opens nodes says so, when instance types alone save nothing', async () => {

@@ -97,8 +97,10 @@ describe('checkPlan', () => {
         rules.add(violation.rule);
       }
     }
-    // These snapshots have no GPUs and no pending pods.
-    expect(new Set(RULES).difference(rules)).toEqual(new Set(['device-capacity', 'gpu-headroom', 'room']));
+    // These snapshots have no GPUs, no pending pods and no new nodes.
+    expect(new Set(RULES).difference(rules)).toEqual(
+      new Set(['device-capacity', 'gpu-headroom', 'room', 'types-per-group']),
+    );
   });
 });
 

@@ -167,7 +167,7 @@ export function OptionsForm({
               key={name}
               label={label}
               checked={permissions[name] ?? false}
-              onChange={(isOn) => setPermissions({ ...permissions, [name]: isOn })}
+              onChange={(isOn) => setPermissions({ ...permissions, typesPerGroup: undefined, [name]: isOn })}
             />
           ))}
       </div>

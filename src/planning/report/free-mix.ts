@@ -1,0 +1,29 @@
+/** The steps give a node group one new instance type. A report says what any number of types would add. */
+import { billOf } from '../../model/bill/statement.ts';
+import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
+import type { Report, Step } from './format.ts';
+import { briefly } from './steps.ts';
+import { monthlyAmount, roughly, signedMoney } from './wording.ts';
+
+/** Undefined unless a short search finds a cheaper plan. @param types the step for instance types */
+export async function freeMix(
+  first: Solved,
+  types: Step | undefined,
+  solve: Solve,
+): Promise<Report['freeMix']> {
+  if (!types?.options.typesPerGroup || first.request.options.steps) return undefined;
+  // The step's search starts with a free mix, and ends with it unless the limit binds.
+  if (types.plan && !types.plan.binding.includes('typesPerGroup')) return undefined;
+  const limited = types.plan ?? first.plan;
+  const request = briefly({ request: withPermissions(first.request, { catalog: true }), plan: first.plan });
+  const { plan } = await solveWithinLimits(request, solve);
+  const adds = signedMoney(billOf(limited).after) - signedMoney(billOf(plan).after);
+  return adds > 0n && plan.opened?.length
+    ? { monthlySaving: monthlyAmount(adds), flags: ['--catalog'] }
+    : undefined;
+}
+
+export function freeMixText({ freeMix: mix, currency }: Pick<Report, 'freeMix' | 'currency'>): string {
+  if (!mix) return '';
+  return `several new types per node group save another ${roughly(mix.monthlySaving)} ${currency} a month (${mix.flags.join(' ')} alone)`;
+}

@@ -1,0 +1,73 @@
+/** Chooses the instance types of each node group, and closes the nodes of all others. */
+import type { TypeLimit } from '../../model/problem/type-limit.ts';
+import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
+import { rowsOf, type ScheduleRow } from '../schedule.ts';
+import { sum } from '../sum.ts';
+
+/** Positions in `TypeLimit.groups`, [group]. */
+export type Types = readonly (readonly number[])[];
+
+export function typesUsed({ groups }: TypeLimit, schedule: Schedule): Types {
+  const targets = new Set(Array.from(rowsOf(schedule), ([, target]) => target));
+  return groups.map((types) => [...types.keys()].filter((t) => types[t].some((node) => targets.has(node))));
+}
+
+export function keepsLimit(limit: TypeLimit | undefined, schedule: Schedule): boolean {
+  return !limit || typesUsed(limit, schedule).every(({ length }) => length <= limit.most);
+}
+
+/** The problem with the same indices, in which only these types take replicas. The others remain as empty domains. */
+export function withTypes(problem: Problem, { groups }: TypeLimit, chosen: Types): Problem {
+  const [arrivable, open, closed] = [problem.arrivable.slice(), problem.open.slice(), problem.closed.slice()];
+  for (const node of groups.flatMap((types, g) => types.filter((_, t) => !chosen[g].includes(t)).flat())) {
+    for (let at = node; at < arrivable.length; at += problem.nodes) arrivable[at] = 0;
+    [open[node], closed[node]] = [0, 1];
+  }
+  return { ...problem, arrivable, open, closed };
+}
+
+/** Each group's types, the most promising first, judged by the replicas that a free mix moves to the group's new nodes. */
+export function rankedTypes(problem: Problem, limit: TypeLimit, mix: Schedule): Types {
+  const used = typesUsed(limit, mix);
+  return limit.groups.map((types, g) => {
+    const members = new Set(types.flat());
+    const rows = [...rowsOf(mix)].filter(([, target]) => members.has(target));
+    const byLocation = Map.groupBy(rows, ([, target]) => problem.location[target]);
+    const costs = types.map((nodes) =>
+      sum(Array.from(byLocation, ([location, some]) => costOn(problem, nodes, location, some))),
+    );
+    const ranked = [...types.keys()].sort((a, b) => costs[a] - costs[b]);
+    // Further types must complement the first, as those of the mix do.
+    return limit.most === 1
+      ? ranked
+      : [...new Set([ranked[0], ...ranked.filter((t) => used[g].includes(t)), ...ranked])];
+  });
+}
+
+/** An estimate of what the replicas cost on nodes of one type. One that the type cannot take keeps its node. */
+function costOn(
+  problem: Problem,
+  nodes: readonly number[],
+  location: number,
+  rows: readonly ScheduleRow[],
+): number {
+  const { resources, capacity, demand, groupWorkload, groupNode, bill } = problem;
+  const node = nodes.find((each) => problem.location[each] === location) ?? nodes[0];
+  const request = (group: number, r: number): number => demand[groupWorkload[group] * resources + r];
+  const sizes = [...capacity.subarray(node * resources, (node + 1) * resources)];
+  const { fitting = [], staying = [] } = Object.groupBy(rows, ([group]) =>
+    mayArrive(problem, group, node) && sizes.every((size, r) => request(group, r) <= size)
+      ? 'fitting'
+      : 'staying',
+  );
+  const needed = sizes.map((size, r) => {
+    const total = sum(fitting.map(([group, , , count]) => count * request(group, r)));
+    const largest = fitting.reduce((most, [group]) => Math.max(most, request(group, r)), 0);
+    // Packing wastes about half a replica on every node but the last.
+    return total <= size ? Math.sign(total) : 1 + Math.ceil((total - size) / (size - largest / 2));
+  });
+  const kept = new Set(staying.map(([group]) => groupNode[group]));
+  return (
+    Math.max(Math.sign(fitting.length), ...needed) * bill[node] + sum([...kept].map((each) => bill[each]))
+  );
+}

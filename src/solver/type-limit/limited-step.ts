@@ -1,0 +1,124 @@
+/**
+ * The option `typesPerGroup`, for any strategy. The search starts with a free mix of types, whose bound holds under the
+ * limit too. If its plan has too many types, the search starts again with the most promising ones.
+ */
+import type { TypeLimit } from '../../model/problem/type-limit.ts';
+import type { Problem, Schedule } from '../../model/problem.ts';
+import { isProved, levelsOf, trivialBounds } from '../levels.ts';
+import { isPreferred, scoreOf } from '../objective.ts';
+import type { StepResult } from '../strategy.ts';
+import { sum } from '../sum.ts';
+import { keepsLimit, rankedTypes, type Types, typesUsed, withTypes } from './choose.ts';
+
+/** Work units that give a bound and one packing. The mix is looked at after this much, and after every doubling. */
+const MIX_WORK = { base: 140_000, perReplica: 65 };
+
+/** Plain data, which is stored with the run. It changes only at amounts of work that do not depend on the steps. */
+interface TypeSearch {
+  /** The best schedule within the limit so far. */
+  readonly kept: number[];
+  /** Set once the search of the mix has ended. */
+  readonly ranked?: Types;
+  /** The first bound of each search with chosen types that has ended. */
+  readonly tried: number[];
+}
+
+export interface LimitedRun extends StepResult {
+  typeSearch?: TypeSearch;
+}
+
+/** One step of the strategy, with the work of all steps so far. Without a state, its search starts anew. */
+type Step = (problem: Problem, state: Uint8Array | undefined, units: number) => Promise<StepResult>;
+
+const NO_STATE = new Uint8Array(0);
+
+export function limitedStep(
+  problem: Problem,
+  before: LimitedRun | undefined,
+  units: number,
+  step: Step,
+): Promise<LimitedRun> {
+  const { typeLimit: limit } = problem;
+  if (!limit) return step(problem, before?.state, units);
+  const search = before?.typeSearch ?? { kept: [], tried: [] };
+  return before && search.ranked
+    ? stepWithChosen(problem, limit, { ...search, ranked: search.ranked }, before, units, step)
+    : stepWithMix(problem, limit, search, before, units, step);
+}
+
+function mixWork({ replicas }: Problem): number {
+  return MIX_WORK.base + MIX_WORK.perReplica * sum(replicas);
+}
+
+async function stepWithMix(
+  problem: Problem,
+  limit: TypeLimit,
+  search: TypeSearch,
+  before: StepResult | undefined,
+  units: number,
+  step: Step,
+): Promise<LimitedRun> {
+  const spent = before?.work ?? 0;
+  let pause = mixWork(problem);
+  while (pause <= spent) pause *= 2;
+  const found = await step(problem, before?.state, Math.min(units, pause - spent));
+  const isDue = found.done || found.work >= pause;
+  if (keepsLimit(limit, found.best))
+    return { ...found, typeSearch: isDue ? { ...search, kept: [...found.best] } : search };
+  // The later bounds are about the plans that are best in a free mix.
+  const bounds = [found.bounds[0], ...trivialBounds(problem).slice(1)];
+  const run = { ...judged(problem, found, Int32Array.from(search.kept), bounds), typeSearch: search };
+  if (!isDue) return run;
+  return {
+    ...run,
+    state: NO_STATE,
+    typeSearch: { ...search, ranked: rankedTypes(problem, limit, found.best) },
+  };
+}
+
+async function stepWithChosen(
+  problem: Problem,
+  limit: TypeLimit,
+  search: Required<TypeSearch>,
+  { state, bounds: [bound, ...later] }: StepResult,
+  units: number,
+  step: Step,
+): Promise<LimitedRun> {
+  const { ranked } = search;
+  const found = await step(narrowed(problem, limit, search), state.length > 0 ? state : undefined, units);
+  const kept = Int32Array.from(search.kept);
+  const best = isPreferred(problem, kept, found.best) ? kept : found.best;
+  if (!found.done) return { ...judged(problem, found, best, [bound, ...later]), typeSearch: search };
+  const tried = [...search.tried, found.bounds[0]];
+  const isLast = ranked.every(({ length }) => length < limit.most + tried.length);
+  // For one type in one group, every choice has then been searched.
+  const least = isLast && ranked.length === 1 && limit.most === 1 ? Math.min(...tried) : 0;
+  const run = judged(problem, found, best, [Math.max(bound, least), ...later]);
+  // Further types are tried only while their searches end with a quick proof.
+  const done = run.proved || isLast || !found.proved || found.work >= 2 * mixWork(problem);
+  return { ...run, done, state: NO_STATE, typeSearch: { ranked, tried, kept: [...best] } };
+}
+
+function judged(problem: Problem, found: StepResult, best: Schedule, bounds: number[]): StepResult {
+  const proved = isProved(levelsOf(problem, scoreOf(problem, best)), bounds);
+  return { ...found, best, bounds, proved, done: false, binding: [...found.binding, 'typesPerGroup'] };
+}
+
+/** The default strategy replays its stage unless it gets the same problem object again. */
+const known = new WeakMap<readonly number[], Problem>();
+
+/** Each further search exchanges the last of a group's types for the next in rank. */
+function narrowed(problem: Problem, limit: TypeLimit, { ranked, tried }: Required<TypeSearch>): Problem {
+  const last = limit.most - 1;
+  const chosen = ranked.map((types) => [...types.slice(0, last), types[last + tried.length] ?? types[last]]);
+  const found = known.get(tried) ?? withTypes(problem, limit, chosen);
+  known.set(tried, found);
+  return found;
+}
+
+/** The problem for the last touches to a schedule, which may open no further type. */
+export function withTypesOf(problem: Problem, schedule: Schedule): Problem {
+  const { typeLimit: limit, unlisted = new Int32Array(problem.nodes) } = problem;
+  // With `unlisted`, no search of the open nodes counts as a proof.
+  return limit ? { ...withTypes(problem, limit, typesUsed(limit, schedule)), unlisted } : problem;
+}
