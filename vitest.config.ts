@@ -30,6 +30,7 @@ const PROPERTIES = [
   'test/workloads/draw-workload.test.ts',
   'test/web/report.test.ts',
   'test/client/cli/first-screen.test.ts',
+  'test/client/threads.test.ts',
 ];
 
 const ON_NODE = {

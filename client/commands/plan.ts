@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { leavesEarlier } from '../../src/model/options/from.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import type { Offers } from '../../src/planning/alternatives.ts';
@@ -12,8 +13,9 @@ import { movedUnprotected, protectionWarnings } from '../../src/planning/unprote
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { connect } from '../cluster/source.ts';
 import { withConfig } from '../input/settings-file.ts';
-import { embedded, planValid } from '../planner/embedded.ts';
+import { embedded } from '../planner/embedded.ts';
 import { plannerFor } from '../planner/planner.ts';
+import { localReport } from '../planner/threads.ts';
 import type { Planner } from '../planner/types.ts';
 import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
 import { checkFiles, withDumpAfterCatalog } from '../planning/file-checks.ts';
@@ -95,10 +97,7 @@ async function runPlan(
   });
   const search = new Search(planner, rules, terminal);
   const { plan: answer, request: asked } = await solveWithinLimits(request, (each) => search.plan(each));
-  if (search.stoppedBy && answer.stoppedBy === 'work-limit')
-    terminal.say(
-      `Stopped by ${search.stoppedBy}. --work-limit ${answer.options.workLimit} reproduces this plan.`,
-    );
+  sayHowFound(answer, search, terminal);
   if (values.out !== undefined) writeFileSync(values.out, `${JSON.stringify(answer, null, 2)}\n`);
 
   const solved: Solved = { request, plan: answer };
@@ -117,9 +116,8 @@ async function runPlan(
     const offered = buildOffers
       ? { ...snapshot, alternatives: { ...snapshot.alternatives, ...buildOffers() } }
       : snapshot;
-    return completeReport({ ...solved, request: { ...request, snapshot: offered } }, (each) =>
-      planner === embedded ? planValid(each) : planner.plan(each),
-    );
+    const first = { ...solved, request: { ...request, snapshot: offered } };
+    return planner === embedded ? localReport(first) : completeReport(first, (each) => planner.plan(each));
   };
   const isTable = !render && values.output !== 'json' && values.output !== 'yaml';
   if (render) {
@@ -149,6 +147,15 @@ async function withCluster(report: Report, values: PlanValues): Promise<Report> 
     ...report,
     facts: [`Cluster: ${values.output === 'markdown' ? `\`${title}\`` : title}.`, ...report.facts],
   };
+}
+
+function sayHowFound(answer: Plan, search: Search, terminal: Terminal): void {
+  if (search.stoppedBy && answer.stoppedBy === 'work-limit')
+    terminal.say(
+      `Stopped by ${search.stoppedBy}. --work-limit ${answer.options.workLimit} reproduces this plan.`,
+    );
+  if (leavesEarlier(answer))
+    terminal.say('--from: most of its moves no longer fit, or are clearly worse, so this is a new plan.');
 }
 
 function sayMistakes({ warnings }: Plan, terminal: Terminal): void {

@@ -58,7 +58,7 @@ function valid<T extends object>(read: T | InputErrors): T {
 }
 
 /** @throws Failure if the checker rejected a plan, which is a solver bug */
-function accepted<T>(answer: T, rejected: readonly unknown[]): T {
+export function accepted<T>(answer: T, rejected: readonly unknown[]): T {
   if (rejected.length > 0)
     throw new Failure("the solver's plan breaks a rule and was discarded; please report this bug");
   return answer;

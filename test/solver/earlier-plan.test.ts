@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { startFrom } from '../../src/model/options/from.ts';
+import { leavesEarlier, startFrom } from '../../src/model/options/from.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { readQuestion } from '../../src/model/read-question.ts';
@@ -29,6 +29,7 @@ const from = startFrom(earlier);
 test('an unchanged cluster keeps its plan, for a fraction of the work', async () => {
   const plan = await planOf(snapshot, { reserve, from });
   expect(plan.slots).toEqual(earlier.slots);
+  expect([plan, earlier].map(leavesEarlier)).toEqual([false, false]);
   expect(plan.work).toBeLessThan(earlier.work / 5);
   expect(await planOf(snapshot, { reserve, from: { ...from, moves: from.moves.toReversed() } })).toEqual(
     plan,
@@ -56,6 +57,14 @@ test('a plan that no longer fits leaves the search as it is without one', async 
   expect((await planOf(snapshot, { ...options, from: gone })).placement).toEqual(
     (await planOf(snapshot, options)).placement,
   );
+});
+
+test('the plan of another cluster with the same names gives the cold plan', async () => {
+  const other = fleetSnapshot(drawFleet(14, 2, { hasRules: true }));
+  const options = { reserve, workLimit: 30_000 };
+  const plan = await planOf(other, { ...options, from });
+  expect(plan.slots).toEqual((await planOf(other, options)).slots);
+  expect(leavesEarlier(plan)).toBe(true);
 });
 
 test('every twentieth plan gets a full search', () => {

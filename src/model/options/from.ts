@@ -72,6 +72,15 @@ export function startFrom({ slots, reserve, objective, options }: Earlier): From
   };
 }
 
+/** Whether a plan was asked to start from an earlier one, and has fewer than half of its moves. */
+export function leavesEarlier({ slots, options }: Earlier): boolean {
+  const keyOf = ({ workload, from, to }: Earlier['slots'][number]['moves'][number]) =>
+    `${workload} ${from} ${to}`;
+  const own = new Set(slots.flatMap(({ moves }) => moves.map(keyOf)));
+  const earlier = options?.from?.moves ?? [];
+  return 2 * earlier.filter((move) => own.has(keyOf(move))).length < earlier.length;
+}
+
 /** Sorted, with defaults. Undefined for a plan without moves, which leaves nothing to keep. */
 export function resolveFrom(given: From | undefined): From | undefined {
   if (!given?.moves.length) return undefined;

@@ -1,0 +1,58 @@
+/** The further searches of a report on several threads. The report is the one that a single thread writes. */
+import { availableParallelism } from 'node:os';
+import { createSolverPool } from '../../server/solver-pool.ts';
+import { withDefaults } from '../../src/model/options/defaults.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
+import { totalReplicas } from '../../src/model/replicas/placement.ts';
+import { memoized } from '../../src/model/values/memoized.ts';
+import type { Report } from '../../src/planning/report/format.ts';
+import { completeReport } from '../../src/planning/report/report.ts';
+import { planWithoutReserve } from '../../src/planning/report/resilience.ts';
+import { furtherSteps } from '../../src/planning/report/steps.ts';
+import type { Solve, Solved } from '../../src/planning/solve-request.ts';
+import { accepted, planValid } from './embedded.ts';
+
+/** Each thread compiles the solver again, which pays only with so many cores and replicas. */
+const LEAST = { cores: 4, replicas: 50 };
+/** The memory of one thread, in bytes. */
+const MEMORY = { base: 250 * 2 ** 20, perReplica: 20 * 2 ** 10 };
+
+/** Threads leave one core to the compiler, and half of the available memory to others. */
+export function threadsFor(replicas: number, cores: number, availableBytes: number): number {
+  if (cores < LEAST.cores || replicas < LEAST.replicas) return 1;
+  const fitting = Math.floor(availableBytes / 2 / (MEMORY.base + MEMORY.perReplica * replicas));
+  return Math.max(1, Math.min(cores - 1, fitting));
+}
+
+/** `completeReport` with the local solver. */
+export async function localReport(
+  first: Solved,
+  threads = threadsFor(
+    totalReplicas(first.request.snapshot.workloads),
+    availableParallelism(),
+    process.availableMemory(),
+  ),
+): Promise<Report> {
+  if (threads === 1 || first.plan.options.makeRoom) return completeReport(first, (each) => planValid(each));
+  const pool = createSolverPool(threads);
+  const start = memoized((json: string) => {
+    const { snapshot, options }: PlanRequest = JSON.parse(json);
+    return pool.solve(snapshot, withDefaults(snapshot, options));
+  });
+  // A request seldom depends on the plan of the step before, so a rehearsal with the first plan starts most of them.
+  const rehearse: Solve = async (request) => {
+    // A search that the report needs fails again when it is awaited.
+    start(JSON.stringify(request)).catch(() => undefined);
+    return first.plan;
+  };
+  try {
+    await furtherSteps(first, rehearse);
+    await planWithoutReserve(first, rehearse);
+    return await completeReport(first, async (request) => {
+      const { plan, rejected } = await start(JSON.stringify(request));
+      return accepted(plan, rejected);
+    });
+  } finally {
+    await pool.close();
+  }
+}
