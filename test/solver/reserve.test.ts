@@ -199,7 +199,7 @@ test('plans with a drawn reserve and mixed rules pass the checker', { timeout: 6
     };
     moving += Math.sign((await planOf(snapshot, options)).slots.length);
   }
-  expect(moving).toBeGreaterThan(6);
+  expect(moving).toBeGreaterThan(7);
 });
 
 test.each([
@@ -220,5 +220,5 @@ test.each([1, 2, 3])('new nodes make a plan with a reserve no dearer: seed %i', 
   const opening = await planOf(snapshot, { ...options, openable: catalogOf(machineTypes(1), 30) });
   expect(Number(opening.cost.after)).toBeLessThanOrEqual(Number(fixed.cost.after));
   // The work includes the search without new nodes.
-  expect(opening.work - fixed.work).toBeLessThan(1_500_000);
+  expect(opening.work - fixed.work).toBeLessThan(1_100_000);
 });

@@ -1,5 +1,5 @@
 import { heuristic } from '../heuristic/heuristic.ts';
-import { levelsOf, relaxationBounds } from '../levels.ts';
+import { hasPlacementCosts, levelsOf, relaxationBounds } from '../levels.ts';
 import { hasFinalRules, scoreOf } from '../objective.ts';
 import { search, searchFrom } from '../search/index.ts';
 import type { Context, PipelinePhase, Stage } from './context.ts';
@@ -23,7 +23,7 @@ const PROOF_WORTH = 0.02;
 
 /** The work limit decides only how far this list is followed, never what a stage does. */
 export const PHASES: readonly PipelinePhase[] = [
-  // Construct.
+  // Construct, on the nodes that a first bound suggests.
   { name: 'construct', share: SHARES.construct, stage: constructStage },
   prove(SHARES.tinyProof),
   bound(1, SHARES.firstBound),
@@ -37,12 +37,10 @@ export const PHASES: readonly PipelinePhase[] = [
   // Improve.
   { name: 'pack', share: SHARES.pack, stage: packStage },
   { name: 'swap', share: SHARES.swap, stage: swapStage },
-  localSearch(true, SHARES.warmSearch),
-  localSearch(false, SHARES.coldSearch),
-  // Prove, or else improve once more.
+  { name: 'search', share: SHARES.search, stage: searchStage },
+  // Prove, or else make sure that new nodes have done no harm.
   { name: 'enumerate', share: SHARES.enumerate, stage: enumerateStage },
   prove(SHARES.proof),
-  { name: 'pack', share: SHARES.lastPack, stage: packStage },
   { name: 'floor', share: SHARES.floor, stage: floorStage },
   // Use up a work limit that the user has set.
   { name: 'swap', share: SHARES.furtherSwaps, stage: swapStage },
@@ -80,19 +78,15 @@ function bound(effort: number, share: PipelinePhase['share']): PipelinePhase {
   };
 }
 
-function localSearch(isWarm: boolean, share: PipelinePhase['share']): PipelinePhase {
-  return {
-    name: 'search',
-    share,
-    stage(context, state) {
-      const { problem } = context;
-      return delegate(context, state, {
-        strategy: search,
-        start: () => (isWarm ? searchFrom(problem, state.best) : search.start(problem)),
-        firstIteration: 20 * (problem.groups + problem.nodes) + 3 * slotWork(problem),
-      });
-    },
-  };
+/** Repairs and costs of placement gain from the incumbent. Otherwise packing has failed, and the search starts over. */
+function searchStage(context: Context, state: State): Stage {
+  const { problem } = context;
+  const isWarm = problem.repair || hasPlacementCosts(problem);
+  return delegate(context, state, {
+    strategy: search,
+    start: () => (isWarm ? searchFrom(problem, state.best) : search.start(problem)),
+    firstIteration: 20 * (problem.groups + problem.nodes) + 3 * slotWork(problem),
+  });
 }
 
 function prove(share: PipelinePhase['share']): PipelinePhase {

@@ -2,7 +2,6 @@
 import { hasSideRules } from '../../model/problem/side-rules.ts';
 import type { Problem } from '../../model/problem.ts';
 import { exact } from '../exact/exact.ts';
-import { hasPlacementCosts } from '../levels.ts';
 import { hasFinalRules, hasFixedFleet } from '../objective.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { PipelinePhase } from './context.ts';
@@ -43,27 +42,23 @@ export const SHARES = {
     problem.surcharge === 0 && hasLocations(problem) && gapOf(problem, state) > REGIONS_GAP ? 0.4 : 0,
   pack({ problem }, state) {
     if (isCloseEnough(problem, state)) return 0;
-    // Where swaps follow, they make better use of most of the work.
-    if (!isProvable(problem) || isBeyondProvers(problem, state))
-      return 0.6 - (0.4 * swapWork(problem)) / SWAPS.most;
+    const proof = proofShare(problem, state);
     // A small proof finds the best plan sooner than more packing would.
-    return problem.movableReplicas <= 32 && proofShare(problem, state) === ALWAYS ? 0.02 : 0.25;
+    if (proof === ALWAYS) return problem.movableReplicas <= 32 ? 0.02 : 0.25;
+    if (!hasFinalRules(problem)) return 1 - proof - fallbackShare(problem, state);
+    // Where swaps follow, they make better use of most of the work.
+    return proof > 0 ? 0.25 : 0.6 - (0.4 * swapWork(problem)) / SWAPS.most;
   },
   swap({ problem }, state) {
     const worth = SWAPS.perGap * (gapOf(problem, state) - SWAPS.enoughGap);
     return state.effort.spent < Math.min(worth, swapWork(problem)) ? ALWAYS : 0;
   },
-  warmSearch({ problem }, state) {
-    if (problem.repair) return ALWAYS;
-    return hasPlacementCosts(problem) ? fallbackShare(problem, state) : 0;
-  },
-  coldSearch: ({ problem }, state) => fallbackShare(problem, state),
+  search: ({ problem }, state) => (problem.repair ? ALWAYS : fallbackShare(problem, state)),
   enumerate: ({ problem }) =>
     hasFinalRules(problem) && problem.movableReplicas <= ENUMERATION.replicas && !problem.unlisted
       ? ALWAYS
       : 0,
   proof: ({ problem }, state) => proofShare(problem, state),
-  lastPack: ({ problem }) => (hasFinalRules(problem) ? 0 : 0.5),
   floor: ({ problem }, state) => (problem.withoutNewNodes && !state.kept ? ALWAYS : 0),
   furtherSwaps: ({ problem, isExhaustive }, state) =>
     isExhaustive && swapWork(problem) > 0 && state.effort.idle < SWAPS.patience ? ALWAYS : 0,
