@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { snapshotDigest } from '../../src/model/canonical.ts';
+import { occupiedNodes } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
 import { Journal } from '../execute/journal/journal.ts';
+import { movesOf } from '../execute/plan/approval.ts';
 import { SNAPSHOT_SENT } from '../metrics/counters.ts';
 import { NetworkMonitor } from '../network/measure/monitor.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -130,8 +132,10 @@ export class Agent {
     cycle: PlanningCycle,
     { interval }: Planning,
   ): Promise<number> {
-    const changing =
-      this.#deferrals++ < MAX_DEFERRALS && (await nodesChanging(this.#kube, seen.collected.all('Node')));
+    const targets = new Set(movesOf(due.plan.slots).map(({ to }) => to));
+    const used = occupiedNodes(seen.snapshot).union(targets);
+    const existing = seen.snapshot.nodes.map(({ name }) => name).filter((name) => used.has(name));
+    const changing = this.#deferrals++ < MAX_DEFERRALS && (await nodesChanging(this.#kube, existing));
     if (changing) {
       await cycle.status.set(changing);
       return Math.min(interval, DEFERRAL_MS);

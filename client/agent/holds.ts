@@ -58,18 +58,18 @@ function isExpected(node: Node, now: number): boolean {
 }
 
 /**
- * Whether an autoscaler is draining a node, or has changed the nodes since the plan's snapshot. The pods that it
- * evicts would take the room that the plan needs.
+ * Whether an autoscaler is removing a node that a plan counts on. Evicted pods would take the room that it needs. New
+ * and empty nodes come and go all the time, and take nothing from it.
+ * @param used the nodes that have pods before or after the plan
  */
-export async function nodesChanging(kube: Kube, planned: readonly Node[]): Promise<Reason | undefined> {
+export async function nodesChanging(kube: Kube, used: Iterable<string>): Promise<Reason | undefined> {
   const current = (await currentObjects(kube, 'Node')).items as Node[];
-  const namesOf = (nodes: readonly Node[]) => new Set(nodes.map(({ metadata }) => metadata?.name ?? ''));
-  const leaving = [...planned, ...current].filter(({ spec }) =>
-    spec?.taints?.some(({ key }) => LEAVING_TAINTS.has(key)),
-  );
-  const names = [...namesOf(current).symmetricDifference(namesOf(planned)).union(namesOf(leaving))];
+  const staying = current
+    .filter(({ spec }) => !spec?.taints?.some(({ key }) => LEAVING_TAINTS.has(key)))
+    .map(({ metadata }) => metadata?.name ?? '');
+  const names = [...new Set(used).difference(new Set(staying))];
   if (names.length === 0) return undefined;
-  return { code: 'NodesChanging', detail: `an autoscaler is adding or removing ${someOf(names)}` };
+  return { code: 'NodesChanging', detail: `an autoscaler is removing ${someOf(names)}` };
 }
 
 /**

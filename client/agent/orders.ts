@@ -36,6 +36,7 @@ import { type ValidatedPlan, validatePlan } from './validate-plan.ts';
 const CLAIM_S = 300;
 const RENEW_MS = 30_000;
 
+const EXTRA_SLOTS = 3;
 const STOP_CHECK_MS = 2_000;
 const EVENT_REASONS = { applied: 'PlanApplied', failed: 'PlanFailed', refused: 'PlanRefused' };
 
@@ -139,7 +140,10 @@ export class Orders {
     }
     // Unlike a service, the agent trusts its own list of empty nodes.
     const { idle = [] } = approve(plan, state.snapshot);
-    const runSpec = { ...validated.commission, approval: { ...approvalOf(validated.commission), idle } };
+    // Emptied nodes are billed until the run ends, so under churn it leaves its last nodes to the next cycle.
+    const bound = config.terms.emptied && { maxSlots: plan.slots.length + EXTRA_SLOTS };
+    const approval = { ...approvalOf(validated.commission), idle, ...bound };
+    const runSpec = { ...validated.commission, approval };
     await this.#begin({ plan: 'automatic', claim: 0 }, { ...validated, commission: runSpec }, state);
     return true;
   }

@@ -42,6 +42,8 @@ export interface Approval {
   readonly fallbacks?: Readonly<Record<string, readonly Node[]>>;
   /** Planned moves plus the allowance for repairs. */
   readonly maxMoves: number;
+  /** The most slots that repairs may stretch the run to. */
+  readonly maxSlots?: number;
   readonly limits?: Pick<Options, 'budgets' | 'exclude' | 'pools' | 'keep'>;
   /** The plan's reserve, and the empty nodes that it needs. */
   readonly reserve?: { readonly parts: ReserveParts; readonly spare: readonly string[] };

@@ -43,6 +43,7 @@ export interface RepairInput {
   /** Jobs, rollouts or terminating pods may yet free capacity. */
   readonly isSettling: boolean;
   readonly movesLeft: number;
+  readonly slotsLeft?: number;
 }
 
 /** Pin reasons that end without intervention. */
@@ -122,6 +123,7 @@ export function repairInputOf(
     pinned,
     isSettling,
     movesLeft: Math.max(0, approval.maxMoves - finished.length),
+    ...(approval.maxSlots !== undefined && { slotsLeft: Math.max(0, approval.maxSlots - slot) }),
   };
 }
 

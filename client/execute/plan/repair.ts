@@ -38,7 +38,7 @@ const WORK_LIMIT = 500_000;
 
 /** Keeps as much of the plan as still holds, and finds moves for whatever else is on the nodes to empty. */
 export async function repair(input: RepairInput): Promise<Repaired> {
-  const { plannedSlots, drain, blockers, pinned, isSettling, movesLeft } = input;
+  const { plannedSlots, drain, blockers, pinned, isSettling, movesLeft, slotsLeft } = input;
   const drift = [
     ...[...blockers].map(([node, { why }]) => `${node}: ${why}`),
     ...violationsOf(input, plannedSlots).map(({ slot, message }) => `slot ${slot}: ${message}`),
@@ -49,10 +49,11 @@ export async function repair(input: RepairInput): Promise<Repaired> {
   ];
   const { slots, reserved } = drift.length === 0 ? { slots: plannedSlots } : await searchRepair(input);
   const inUse = inUseAfter(input, slots);
+  const left = `${counted(movesLeft, 'moves')}${slotsLeft === undefined ? '' : ` and ${counted(slotsLeft, 'slots')}`}`;
   const notEmptied = (node: string): Blocker => ({
     why: reserved?.has(node)
       ? "the plan's reserve needs it now"
-      : `found no way to empty it at a saving within the ${counted(movesLeft, 'moves')} left`,
+      : `found no way to empty it at a saving within the ${left} left`,
     isTemporary: isSettling,
   });
   const skipped = new Map(
@@ -139,7 +140,8 @@ async function extend(
   base: readonly RunSlot[],
   goal: Options,
 ): Promise<readonly RunSlot[]> {
-  const { options, approval, movesLeft, plannedSlots } = input;
+  const { options, approval, movesLeft, slotsLeft, plannedSlots } = input;
+  if (base.length >= (slotsLeft ?? Infinity)) return base;
   const moved = new Set(movesOf(base).map(podKey));
   const after = pinReplicas(afterSlots(input.snapshot, base), (workload, { name }) =>
     moved.has(podKey({ workload: workloadKey(workload), replica: name })) ? 'already moved' : undefined,
@@ -151,6 +153,7 @@ async function extend(
   };
   const limits = {
     maxMoves: Math.min(movesLeft - movesOf(base).length, 1_000_000),
+    ...(slotsLeft !== undefined && { maxSlots: slotsLeft - base.length }),
     ...(!isReplicatedOnly(options) && {
       maxDowntime: Math.max(0, downtimeOf(plannedSlots) - downtimeOf(base)),
     }),
@@ -188,7 +191,8 @@ function violationsOf({ snapshot, start, options }: RepairInput, slots: readonly
 }
 
 export function isValid(input: RepairInput, slots: readonly RunSlot[]): boolean {
-  return movesOf(slots).length <= input.movesLeft && violationsOf(input, slots).length === 0;
+  const isAllowed = movesOf(slots).length <= input.movesLeft && slots.length <= (input.slotsLeft ?? Infinity);
+  return isAllowed && violationsOf(input, slots).length === 0;
 }
 
 function downtimeOf(slots: readonly RunSlot[]): number {

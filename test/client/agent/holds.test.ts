@@ -10,9 +10,11 @@ const draining = node('b', { taints: [{ key: 'karpenter.sh/disrupted', effect: '
 test.each([
   ['nothing has changed', [node('a'), node('b')], undefined],
   ['a node is being drained', [node('a'), draining], 'b'],
-  ['a node has been replaced', [node('a'), node('c')], 'c, b'],
+  ['a node has been replaced', [node('a'), node('c')], 'b'],
+  ['a node has joined', [node('a'), node('b'), node('c')], undefined],
+  ['an empty node is leaving', [node('a'), node('b'), { ...draining, metadata: { name: 'c' } }], undefined],
 ])('what a due plan waits for when %s', async (_, current, expected) => {
-  const reason = await nodesChanging(new MemoryKube(...current).kube, [node('a'), node('b')]);
+  const reason = await nodesChanging(new MemoryKube(...current).kube, ['a', 'b']);
   expect(reason?.detail.split('removing ')[1]).toBe(expected);
 });
 

@@ -60,6 +60,11 @@ test('a newcomer moves too', async () => {
   ]);
 });
 
+test('a repair that may add no slot plans the rest anew', async () => {
+  const { moves, slots } = await repaired([...WEB, ...deployment('new', ['a'])], { maxSlots: 1 });
+  expect([moves.length, slots.length]).toEqual([3, 1]);
+});
+
 test('other pods make room when the free capacity is fragmented', async () => {
   const large = deployment('large', ['a'], {
     spec: { containers: [{ name: 'main', resources: { requests: { cpu: '2' } } }] },
@@ -72,6 +77,7 @@ test('other pods make room when the free capacity is fragmented', async () => {
 test.each([
   ['add downtime', statefulSet('db', ['a']), {}, /downtime/],
   ['exceed its allowance', deployment('new', ['a']), { maxMoves: 2 }, /2 moves left/],
+  ['stretch the run past its slots', deployment('new', ['a']), { maxSlots: 0 }, /0 slots left/],
   [
     'leave its namespaces',
     deployment('new', ['a'], { namespace: 'other' }),
