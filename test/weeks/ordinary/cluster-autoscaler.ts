@@ -15,6 +15,8 @@ import {
 
 /** `scale-down-unneeded-time` and `scale-down-delay-after-add`. */
 const DELAY_MS = 10 * MINUTE;
+/** Keeps new pods off unneeded nodes while they fit elsewhere. */
+const CANDIDATE = { key: 'DeletionCandidateOfClusterAutoscaler', effect: 'PreferNoSchedule' };
 
 /**
  * Models Cluster Autoscaler, with one type in each group. Only its own groups shrink, and DaemonSets count toward the
@@ -47,6 +49,7 @@ export class ClusterAutoscaler {
       this.#unneededSince = new Map(
         this.#unneeded().map(({ name }) => [name, this.#unneededSince.get(name) ?? Date.now()]),
       );
+      this.#markCandidates();
       this.#changes = cluster.store.changes;
     }
     if (Date.now() - this.#grewAt < DELAY_MS) return;
@@ -59,6 +62,15 @@ export class ClusterAutoscaler {
     );
     for (const host of empty.length > 0 || isDraining ? empty : due.slice(0, 1))
       cluster.retire(host, 'ToBeDeletedByClusterAutoscaler');
+  }
+
+  #markCandidates(): void {
+    for (const { name, node } of this.#cluster.hosts) {
+      const others = (node.spec?.taints ?? []).filter(({ key }) => key !== CANDIDATE.key);
+      const taints = this.#unneededSince.has(name) ? [...others, CANDIDATE] : others;
+      if (taints.length !== (node.spec?.taints?.length ?? 0))
+        this.#cluster.store.put({ ...node, spec: { ...node.spec, taints } });
+    }
   }
 
   /** Adds nodes of the smallest type that holds each pod, in the zone with the fewest. */

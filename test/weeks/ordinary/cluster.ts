@@ -35,6 +35,8 @@ export class OrdinaryCluster {
   readonly machines = new Map<string, Host>();
   /** The uids of the pods that an autoscaler has evicted. */
   readonly evicted = new Set<string | undefined>();
+  /** The machines that a NodeClaim of Restow's has launched. */
+  readonly claimed = new Set<string>();
   readonly #random: Random;
   #agenda: { at: number; act: () => void }[] = [];
   readonly #seen = new Set<string | undefined>();

@@ -91,6 +91,7 @@ export class Karpenter {
       ...node,
       metadata: { ...node.metadata, annotations },
     }));
+    this.#cluster.claimed.add(nodeName);
     this.#cluster.store.put({ ...claim, status: { nodeName } });
   }
 

@@ -64,6 +64,7 @@ export class Meter {
     const occupied = hosts.filter((host) => evictable(host).length > 0);
     if (line.startsWith('Plan automatic started')) {
       const inUse = new Map(occupied.map(({ name, type }) => [name, type.price]));
+      this.#cluster.claimed.clear();
       this.#run = { inUse, cordoned: new Set(), moved: new Set(this.#moved) };
     }
     if (/^(Done|Incomplete):/.test(line)) this.#hasEnded = true;
@@ -79,7 +80,8 @@ export class Meter {
     const added = occupied.filter(
       ({ name, pods }) =>
         !inUse.has(name) &&
-        pods.some(({ pod }) => this.#moved.has(pod.metadata?.uid) && !moved.has(pod.metadata?.uid)),
+        (this.#cluster.claimed.has(name) ||
+          pods.some(({ pod }) => this.#moved.has(pod.metadata?.uid) && !moved.has(pod.metadata?.uid))),
     );
     const saving =
       removed.reduce((sum, [, price]) => sum + price, 0) -
