@@ -50,7 +50,7 @@ export function fitNodes(
   let bound = Number.POSITIVE_INFINITY;
   const isComplete =
     !isDictated &&
-    enumerate(layout, () => {
+    enumerate(layout, workLimit, () => {
       const score = layout.state.score();
       // Another order of these moves may need fewer slots.
       bound = Math.min(bound, levelsOf(problem, { ...score, slots: Math.min(1, score.slots) })[0]);
