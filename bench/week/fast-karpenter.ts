@@ -12,6 +12,8 @@ export const NOMINATION_SECONDS = 2;
 /** How long Karpenter trusts its finding that an unchanged cluster is consolidated. */
 export const RECHECK_SECONDS = 6;
 
+export const BATCH_FLAGS = ['--batch-max-duration=1s', '--batch-idle-duration=200ms'];
+
 /** Edits by file, as pairs of old and new text. */
 function editsFor(speed: number): Record<string, string[][]> {
   const scaled = (...texts: string[]) => texts.map((text) => [text, `${text} / ${speed}`]);

@@ -9,13 +9,18 @@ export interface Totals {
   restarts: number;
   /** How often a workload with several replicas lost its last Ready one. */
   outages: number;
-  /** The part of both that began on a node which Karpenter was not draining. */
+  /** The part of both that began on a node which no autoscaler was not draining. */
   readonly byRestow: { restarts: number; outages: number };
   /** Simulated seconds that pods waited for a node, summed over pods. */
   pendingSeconds: number;
 }
 
-type WatchedNode = KubernetesObject & { spec: { taints?: { key: string }[] } };
+export const DRAINING = ['karpenter.sh/disrupted', 'ToBeDeletedByClusterAutoscaler'];
+
+type Labels = KubernetesObject['metadata']['labels'];
+export type WatchedNode = KubernetesObject & {
+  spec: { taints?: { key: string }[]; unschedulable?: boolean };
+};
 type WatchedPod = Pod & { status?: { phase?: string; conditions?: { reason?: string }[] } };
 
 /** Watches pods and nodes, and keeps the simulated clock. It shares no code with either tool. */
@@ -30,6 +35,7 @@ export class Meter {
   /** When a pod or node last changed. */
   changedAt = Date.now();
   readonly #speed: number;
+  readonly #priceOf: (labels: Labels) => number;
   readonly #ready = new Map<string, Set<string>>();
   readonly #replicated = new Set<string>();
   readonly #pending = new Set<string>();
@@ -43,7 +49,8 @@ export class Meter {
   #integratedAt = Date.now();
 
   /** @param speed simulated seconds per real one */
-  constructor(speed: number) {
+  constructor(speed: number, priceOf = (labels: Labels) => Number(typeOf(labels).price)) {
+    this.#priceOf = priceOf;
     this.#speed = speed;
   }
 
@@ -103,8 +110,8 @@ export class Meter {
     const before = [this.#prices.size, this.#leaving.size].join();
     const bill = this.#bill;
     if (isGone) this.#prices.delete(metadata.name);
-    else this.#prices.set(metadata.name, Number(typeOf(metadata.labels).price));
-    const isDisrupted = spec.taints?.some(({ key }) => key === 'karpenter.sh/disrupted') ?? false;
+    else this.#prices.set(metadata.name, this.#priceOf(metadata.labels));
+    const isDisrupted = spec.taints?.some(({ key }) => DRAINING.includes(key)) ?? false;
     include(
       this.#leaving,
       metadata.name,

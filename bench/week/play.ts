@@ -8,7 +8,7 @@ import { startCluster, WITHOUT_POLICIES } from '../../test/cluster/start.ts';
 import { TYPES } from '../karpenter/clusters.ts';
 import { createCluster, ZONES } from './cluster.ts';
 import { addAutoscalers, type Burst, makeChange } from './events.ts';
-import { fastKarpenter } from './fast-karpenter.ts';
+import { BATCH_FLAGS, fastKarpenter } from './fast-karpenter.ts';
 import { Meter, type Totals } from './meter.ts';
 import { karpenterTool, restowTool, SPEED, type Tool } from './tools.ts';
 
@@ -44,8 +44,6 @@ export interface Playing {
   /** Called with the result of the first days, whenever one has ended. */
   readonly save: (played: Played) => void;
 }
-
-const BATCH_FLAGS = ['--batch-max-duration=1s', '--batch-idle-duration=200ms'];
 
 /** Plays a week on a fresh control plane. The clock runs at `SPEED` while anything happens, and skips the time in which nothing does. */
 export async function play(

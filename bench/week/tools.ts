@@ -6,7 +6,7 @@ import type { History } from '../../src/planning/damping.ts';
 import { runContainer } from '../../test/cluster/agent/chart.ts';
 import { installAsGuide } from '../../test/cluster/agent/guide.ts';
 import type { Api, KubernetesObject, List } from '../../test/cluster/api.ts';
-import { CLAIMS, priceFile } from '../../test/cluster/karpenter.ts';
+import { CLAIMS, type MachineType, priceFile } from '../../test/cluster/karpenter.ts';
 import { until } from '../../test/cluster/scene.ts';
 import type { Cluster } from '../../test/cluster/start.ts';
 import { guidedPolicy } from '../../test/weeks/ordinary/guide.ts';
@@ -86,8 +86,32 @@ const [INTERVAL, SURPLUS_FOR, COOLDOWN] = [POLICY.interval, POLICY.surplusFor, P
 
 /**
  * Installs the chart with the guide's commands, and runs the agent's container as a process.
- * @param settings more chart values, as `helm --set` takes them
+ * @param values more chart values, as `helm --set` takes them
+ * @returns the function that lets the agent apply plans
  */
+export async function startAgent(
+  cluster: Cluster,
+  types: readonly MachineType[],
+  values: string,
+): Promise<() => Promise<unknown>> {
+  const { api } = cluster;
+  await installAsGuide(cluster, `--set-file agent.prices=${priceFile(cluster, types)} --set '${values}'`);
+  // The first report takes several searches, and is made before the clock starts.
+  const stop = (isStopped: boolean) =>
+    api.patch('/api/v1/namespaces/restow-system', {
+      metadata: { annotations: { 'restow.dev/paused': `${isStopped}` } },
+    });
+  await stop(true);
+  await runContainer(cluster, 'restow-agent');
+  await until(
+    'there is a report',
+    async () => 'report' in (await stored<Figures>(api, 'restow-report', 'figures')),
+    900,
+  );
+  return () => stop(false);
+}
+
+/** @param settings more chart values */
 export async function restowTool(
   cluster: Cluster,
   meter: Meter,
@@ -101,20 +125,8 @@ export async function restowTool(
   // The fast clock would turn a default search into minutes.
   const work = `agent.config.policy.workLimit=${DEFAULT_POLICY.workLimit / 10}`;
   const values = [...timers, work, ...(settings ? [settings] : [])].join();
-  await installAsGuide(cluster, `--set-file agent.prices=${priceFile(cluster, TYPES)} --set '${values}'`);
-  // The first report takes several searches, and is made before the clock starts.
-  const stop = (isStopped: boolean) =>
-    api.patch('/api/v1/namespaces/restow-system', {
-      metadata: { annotations: { 'restow.dev/paused': `${isStopped}` } },
-    });
-  await stop(true);
-  await runContainer(cluster, 'restow-agent');
-  await until(
-    'there is a report',
-    async () => 'report' in (await stored<Figures>(api, 'restow-report', 'figures')),
-    900,
-  );
-  await stop(false);
+  const release = await startAgent(cluster, TYPES, values);
+  await release();
   let agedAt = 0;
   return {
     async idleHours() {

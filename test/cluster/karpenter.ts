@@ -21,7 +21,7 @@ export interface MachineType {
 export const CLAIMS = '/apis/karpenter.sh/v1/nodeclaims';
 export const TYPE_LABEL = 'node.kubernetes.io/instance-type';
 const ZONE = 'topology.kubernetes.io/zone';
-const POOLS = '/apis/karpenter.sh/v1/nodepools';
+export const POOLS = '/apis/karpenter.sh/v1/nodepools';
 const nodeClassRef = { group: 'karpenter.kwok.sh', kind: 'KWOKNodeClass', name: 'default' };
 const is = (key: string, value: string) => ({ key, operator: 'In', values: [value] });
 const requirements = [is('karpenter.sh/capacity-type', 'on-demand')];

@@ -68,13 +68,14 @@ export async function bringToLife(
 }
 
 /** Until their controllers have caught up, workloads look as if they were being rolled out. */
-export async function areOwnersSettled(api: Api): Promise<boolean> {
+export async function areOwnersSettled(api: Api, except: readonly string[] = []): Promise<boolean> {
   type Owner = KubernetesObject & { spec: { replicas: number }; status: Record<string, number> };
   const lists = await Promise.all(
     ['deployments', 'statefulsets'].map((kind) => api.get<List<Owner>>(`/apis/apps/v1/${kind}`)),
   );
   return lists
     .flatMap(({ items }) => items)
+    .filter(({ metadata }) => !except.includes(metadata.name))
     .every(
       ({ metadata, spec, status }) =>
         status['observedGeneration'] === metadata['generation'] &&
@@ -116,7 +117,7 @@ export function nodeObject({
   };
 }
 
-async function makeNamespace(api: Api, name: string): Promise<void> {
+export async function makeNamespace(api: Api, name: string): Promise<void> {
   if (!['default', 'kube-system'].includes(name))
     await api.post('/api/v1/namespaces', { metadata: { name } });
   // Pods are refused until the namespace has a service account, and their controllers then back off.
@@ -158,7 +159,7 @@ function nodesOf({ replicas }: Workload): string[] {
 }
 
 /** @returns the uids of the pods */
-async function bindAll(api: Api, workloads: readonly Workload[]): Promise<Set<string | undefined>> {
+export async function bindAll(api: Api, workloads: readonly Workload[]): Promise<Set<string | undefined>> {
   const bound = new Set<string | undefined>();
   const open = new Map(workloads.map((workload) => [workloadKey(workload), nodesOf(workload)]));
   const total = [...open.values()].reduce((sum, nodes) => sum + nodes.length, 0);

@@ -1,0 +1,95 @@
+/** `npm run bench -- real`: the agent beside the real autoscalers. bench/results/real.md has the method. */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { readFlags, UsageError } from '../client/terminal/flags.ts';
+import { guidedPolicy } from '../test/weeks/ordinary/guide.ts';
+import { printRow } from './fleets/measure.ts';
+import { caseOf } from './real/cases.ts';
+import { type Played, play } from './real/play.ts';
+
+const { values } = readFlags(process.argv.slice(2), {
+  // The path of a Cluster Autoscaler with the kwok provider. Without it, Karpenter runs.
+  'cluster-autoscaler': { type: 'string' },
+  clusters: { type: 'string', default: 'ordinary:7112:12,ordinary:7116:16:3' },
+  // A number after a side's name repeats its run. The sides of a cluster run together.
+  sides: { type: 'string', default: 'alone,restow' },
+  hours: { type: 'string', default: '2' },
+  'work-limit': { type: 'string', default: '200000' },
+  results: { type: 'string', default: join(homedir(), '.cache/restow/real') },
+  // Adds the model's figures for the ordinary clusters.
+  model: { type: 'boolean', default: false },
+});
+const program = values['cluster-autoscaler'];
+const autoscaler = program ? 'cluster-autoscaler' : 'karpenter';
+const hours = Number(values.hours);
+const sides = values.sides.split(',').map((side) => {
+  if (!/^(alone|restow)\d*$/.test(side) && !(program && /^tuned\d*$/.test(side)))
+    throw new UsageError('--sides takes alone and restow, and with --cluster-autoscaler also tuned');
+  const workLimit = side.startsWith('restow') ? Number(values['work-limit']) : undefined;
+  return { side, workLimit, threshold: side.startsWith('tuned') ? 0.8 : undefined };
+});
+mkdirSync(values.results, { recursive: true });
+
+/** The mean bill per hour from an hour to the end. */
+function meanBill({ bills }: Played, from: number): string {
+  const until = (i: number) => Math.min(hours, Math.max(from, bills[i]?.[0] ?? hours));
+  return (
+    bills.reduce((sum, [, bill], i) => sum + bill * (until(i + 1) - until(i)), 0) /
+    (hours - from)
+  ).toFixed(3);
+}
+
+const rows = [];
+for (const cluster of values.clusters.split(',')) {
+  const runs = sides.map(async (each) => {
+    const name = join(
+      values.results,
+      [autoscaler, cluster.replaceAll(':', '-'), hours, each.side, each.workLimit ?? []].flat().join('-'),
+    );
+    const drawn = caseOf(cluster, autoscaler, hours);
+    if (!existsSync(`${name}.json`))
+      writeFileSync(`${name}.json`, JSON.stringify(await play(drawn, { ...each, hours, program, name })));
+    const played: Played = JSON.parse(readFileSync(`${name}.json`, 'utf8'));
+    return { ...each, cluster, played, scenario: drawn.scenario };
+  });
+  rows.push(...(await Promise.all(runs)));
+}
+
+// The model replaces this process's clock, so it is loaded after the last real run.
+const model = values.model ? await import('../test/weeks/ordinary/day.ts') : undefined;
+printRow(
+  'Cluster',
+  'Side',
+  'Mean bill',
+  'Last hour',
+  'Restarts',
+  'Seconds Pending',
+  'Outages',
+  'Reported / metered saving',
+  'Model: bill, restarts, seconds',
+);
+for (const { cluster, side, played, scenario, workLimit, threshold } of rows) {
+  const { restarts, outages, byRestow, pendingSeconds, reported, nodes } = played;
+  const policy = workLimit ? { ...guidedPolicy(), workLimit } : undefined;
+  const modelled =
+    scenario && (await model?.playDay({ ...scenario, tuning: threshold, policy }, () => undefined));
+  const own = (count: number) => (workLimit ? ` (${count})` : '');
+  const saving = [reported.reduce((sum, each) => sum + each, 0), nodes.removed - nodes.added].map((each) =>
+    each.toFixed(3),
+  );
+  printRow(
+    ...[cluster, side, meanBill(played, 0), meanBill(played, Math.max(0, hours - 1))],
+    ...[
+      `${restarts}${own(byRestow.restarts)}`,
+      Math.round(pendingSeconds),
+      `${outages}${own(byRestow.outages)}`,
+    ],
+    workLimit
+      ? `${saving.join(' / ')}${nodes.cordoned ? ` (${nodes.cordoned.toFixed(3)} cordoned)` : ''}`
+      : '',
+    modelled
+      ? `${(modelled.cost / hours).toFixed(3)}, ${modelled.evictions + modelled.moves}, ${modelled.pendingSeconds}`
+      : '',
+  );
+}

@@ -1,0 +1,53 @@
+import { SHIELDED } from '../../client/execute/names.ts';
+import type { Api, List } from '../../test/cluster/api.ts';
+import { ALIVE } from '../../test/cluster/start.ts';
+import { DRAINING, type WatchedNode } from '../week/meter.ts';
+import { SPEED } from './workloads.ts';
+
+const LAUNCH_MS = 90_000;
+
+/** Lets new nodes join after their launch time, and notes which nodes came and went by Restow's doing. */
+export class Cloud {
+  /** Hourly prices of the nodes that Restow cordoned and that are gone, and of those that it requested. */
+  removed = 0;
+  added = 0;
+  readonly #states = new Map<string, { state: string; isCordoned: boolean; price: number }>();
+
+  /** The hourly price of the nodes that Restow cordoned and that still exist. */
+  get cordoned(): number {
+    return [...this.#states.values()].reduce(
+      (sum, { isCordoned, price }) => sum + (isCordoned ? price : 0),
+      0,
+    );
+  }
+
+  /** @returns the function that stops it */
+  async start(
+    api: Api,
+    priceOf: (labels: WatchedNode['metadata']['labels']) => number,
+    say: (line: string) => void,
+  ): Promise<() => void> {
+    const { items, metadata } = await api.get<List<WatchedNode>>('/api/v1/nodes');
+    for (const { metadata } of items)
+      this.#states.set(metadata.name, { state: 'open', isCordoned: false, price: priceOf(metadata.labels) });
+    return api.watch<WatchedNode>('/api/v1/nodes', metadata.resourceVersion, ({ type, object }) => {
+      const { name, labels, annotations, deletionTimestamp } = object.metadata;
+      const { taints = [], unschedulable = false } = object.spec;
+      const [price, before] = [priceOf(labels), this.#states.get(name)];
+      const isLeaving = deletionTimestamp !== undefined || taints.some(({ key }) => DRAINING.includes(key));
+      const state = type === 'DELETED' ? 'gone' : isLeaving ? 'leaving' : unschedulable ? 'cordoned' : 'open';
+      // Cluster Autoscaler also cordons, but only a node that is leaving.
+      const isCordoned = state === 'cordoned' || (state !== 'open' && before?.isCordoned === true);
+      this.#states.set(name, { state, isCordoned, price });
+      if (state !== before?.state) say(`node ${name} (${price.toFixed(4)}) is ${before ? state : 'new'}`);
+      if (state === 'gone') this.#states.delete(name);
+      if (state === 'gone' && isCordoned) this.removed += price;
+      if (before) return;
+      if (annotations?.[SHIELDED]) this.added += price;
+      // Cluster Autoscaler's kwok provider gives every node its template's hostname.
+      const joined = { metadata: { labels: { [ALIVE]: 'true', 'kubernetes.io/hostname': name } } };
+      // The node or the whole cluster may be gone by then.
+      setTimeout(() => api.patch(`/api/v1/nodes/${name}`, joined).catch(() => undefined), LAUNCH_MS / SPEED);
+    });
+  }
+}

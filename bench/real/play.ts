@@ -1,0 +1,135 @@
+import { appendFileSync, copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { DEFAULT_POLICY } from '../../client/agent/config.ts';
+import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
+import { runContainer } from '../../test/cluster/agent/chart.ts';
+import { TYPE_LABEL } from '../../test/cluster/karpenter.ts';
+import { startCluster, WITHOUT_POLICIES } from '../../test/cluster/start.ts';
+import { provideVolumes } from '../../test/cluster/volumes.ts';
+import { random } from '../../test/generate/random.ts';
+import { HOUR } from '../../test/weeks/events.ts';
+import type { App } from '../../test/weeks/ordinary/apps.ts';
+import { scheduleChurn } from '../../test/weeks/ordinary/churn.ts';
+import type { OrdinaryCluster } from '../../test/weeks/ordinary/cluster.ts';
+import { START } from '../../test/weeks/ordinary/draw.ts';
+import { guidedPolicy } from '../../test/weeks/ordinary/guide.ts';
+import { TYPES } from '../../test/weeks/ordinary/placement.ts';
+import { Meter, type Totals } from '../week/meter.ts';
+import { startAgent } from '../week/tools.ts';
+import { asOffered, underClusterAutoscaler, underKarpenter } from './autoscalers.ts';
+import type { Case } from './cases.ts';
+import { Cloud } from './cloud.ts';
+import { create, createAll, SPEED, update } from './workloads.ts';
+
+export interface Playing {
+  readonly hours: number;
+  /** The path of Cluster Autoscaler. Without it, Karpenter runs. */
+  readonly program: string | undefined;
+  readonly threshold: number | undefined;
+  /** The agent's work limit. Without it, the autoscaler is alone. */
+  readonly workLimit: number | undefined;
+  /** Where to keep the logs, without an extension. */
+  readonly name: string;
+}
+
+export interface Played extends Totals {
+  /** The saving per hour that each of the agent's runs reported at its end. */
+  readonly reported: number[];
+  readonly nodes: Pick<Cloud, 'removed' | 'added' | 'cordoned'>;
+  /** The machine's load average at the end. */
+  readonly load: number;
+}
+
+/** The chart values that differ from the guide's command: its timers run on the benchmark's clock. */
+function valuesFor({ program, workLimit }: Playing): string {
+  const policy = { ...DEFAULT_POLICY, removalTimeout: '30m', ...guidedPolicy(), workLimit };
+  const settings = Object.entries(policy).map(([key, value]) => {
+    const duration = parseDuration(`${value}`);
+    return `agent.config.policy.${key}=${duration === undefined ? value : `${duration / SPEED / 1000}s`}`;
+  });
+  return [
+    ...settings,
+    ...(program ? ['karpenter.enabled=false,agent.config.emptied=cluster-autoscaler'] : []),
+  ].join();
+}
+
+/** Plays a case on a fresh control plane. */
+export async function play(played: Case, playing: Playing): Promise<Played> {
+  const { start, churnSeed } = played;
+  const { hours, program, threshold, workLimit, name } = playing;
+  start.playEvents();
+  start.reconcile();
+  const types = [
+    ...new Set([...(program ? [] : TYPES), ...start.hosts.map(({ type }) => type), ...played.pools.values()]),
+  ];
+  const priceOf = (labels?: Record<string, string>) =>
+    types.find(({ name }) => name === labels?.[TYPE_LABEL])?.price ?? Number.NaN;
+  const cluster = await startCluster({ ...WITHOUT_POLICIES, silence: 3600 });
+  const { api } = cluster;
+  const stops: (() => void)[] = [];
+  try {
+    const autoscaler = await (program
+      ? underClusterAutoscaler(cluster, played, program, threshold)
+      : underKarpenter(cluster, played));
+    await createAll(cluster, start, autoscaler.realName);
+    stops.push(await provideVolumes(api));
+    const release = workLimit && (await startAgent(cluster, types.map(asOffered), valuesFor(playing)));
+    if (release) await runContainer(cluster, 'restow-sweeper');
+    const [meter, cloud] = [new Meter(SPEED, priceOf), new Cloud()];
+    writeFileSync(`${name}.log`, '');
+    const say = (line: string) =>
+      appendFileSync(
+        `${name}.log`,
+        `${(60 * meter.hour).toFixed(1)} ${meter.totals.bills.at(-1)?.[1].toFixed(3)} ${line}\n`,
+      );
+    stops.push(await cloud.start(api, priceOf, say));
+    await autoscaler.release();
+    stops.push(await meter.start(api));
+    if (release) await release();
+    const agenda: { at: number; act: () => void }[] = [];
+    const after = (at: number, act: () => void): void => void agenda.push({ at, act });
+    if (churnSeed !== undefined)
+      scheduleChurn(
+        { apps: start.apps, after } as OrdinaryCluster,
+        random(churnSeed),
+        START,
+        hours * HOUR,
+        true,
+      );
+    agenda.sort((a, b) => a.at - b.at);
+    const stateOf = ({ replicas, revision }: App) => `${replicas} replicas of revision ${revision}`;
+    const written = new Map(Array.from(start.apps.values(), (app) => [app, stateOf(app)]));
+    let said: string[] = [];
+    for (; meter.hour < hours; await sleep(250)) {
+      while (agenda.length > 0 && agenda[0].at <= meter.hour * HOUR) agenda.shift()?.act();
+      for (const app of start.apps.values()) {
+        meter.expect(app.name, app.replicas);
+        if (written.get(app) === stateOf(app)) continue;
+        await (written.has(app) ? update : create)(api, app);
+        written.set(app, stateOf(app));
+        say(`${app.name} has ${stateOf(app)}, ${app.cpu}m each`);
+      }
+      if (!release) continue;
+      const lines = readFileSync(join(cluster.folder, 'restow-agent.log'), 'utf8').split('\n').slice(0, -1);
+      for (const line of lines.slice(said.length)) say(`agent: ${line}`);
+      said = lines;
+    }
+    const ends = said
+      .join('\n')
+      .matchAll(/(?:Done|Incomplete): .*\n.* promised, (\S+) (?:expected|achieved)/g);
+    const { removed, added, cordoned } = cloud;
+    return {
+      ...meter.totals,
+      reported: Array.from(ends, ([, amount]) => Number(amount)),
+      nodes: { removed, added, cordoned },
+      load: loadavg()[2],
+    };
+  } finally {
+    for (const stop of stops) stop();
+    for (const log of ['restow-agent.log', 'restow-sweeper.log', 'karpenter.log', 'cluster-autoscaler.log'])
+      if (existsSync(join(cluster.folder, log))) copyFileSync(join(cluster.folder, log), `${name}.${log}`);
+    await cluster.stop();
+  }
+}
