@@ -15,7 +15,7 @@ const { values } = readFlags(process.argv.slice(2), {
   // A number after a side's name repeats its run. The sides of a cluster run together.
   sides: { type: 'string', default: 'alone,restow' },
   hours: { type: 'string', default: '2' },
-  'work-limit': { type: 'string', default: '200000' },
+  'work-limit': { type: 'string', default: '500000' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/real') },
   // Adds the model's figures for the ordinary clusters.
   model: { type: 'boolean', default: false },
@@ -71,7 +71,7 @@ printRow(
 );
 for (const { cluster, side, played, scenario, workLimit, threshold } of rows) {
   const { restarts, outages, byRestow, pendingSeconds, reported, nodes } = played;
-  const policy = workLimit ? { ...guidedPolicy(), workLimit } : undefined;
+  const policy = workLimit ? { ...guidedPolicy(autoscaler), workLimit } : undefined;
   const modelled =
     scenario && (await model?.playDay({ ...scenario, tuning: threshold, policy }, () => undefined));
   const own = (count: number) => (workLimit ? ` (${count})` : '');

@@ -44,7 +44,7 @@ export interface Played extends Totals {
 
 /** The chart values that differ from the guide's command: its timers run on the benchmark's clock. */
 function valuesFor({ program, workLimit }: Playing): string {
-  const policy = { ...DEFAULT_POLICY, removalTimeout: '30m', ...guidedPolicy(), workLimit };
+  const policy = { ...DEFAULT_POLICY, removalTimeout: '30m', ...guidedPolicy(program ? 'cluster-autoscaler' : 'karpenter'), workLimit };
   const settings = Object.entries(policy).map(([key, value]) => {
     const duration = parseDuration(`${value}`);
     return `agent.config.policy.${key}=${duration === undefined ? value : `${duration / SPEED / 1000}s`}`;
