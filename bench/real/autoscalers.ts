@@ -58,6 +58,7 @@ function groupNode({ name, type, zone, pool }: Omit<Host, 'pods'>, minimum = 0) 
     'kwok.x-k8s.io/node': 'fake',
     [`${KWOK_GROUP}/name`]: `eks-${group}-1a2b`,
     [`${KWOK_GROUP}/min-count`]: `${minimum}`,
+    [`${KWOK_GROUP}/desired-count`]: `${minimum}`,
   };
   return {
     ...node,
