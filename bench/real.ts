@@ -15,6 +15,7 @@ const { values } = readFlags(process.argv.slice(2), {
   // A number after a side's name repeats its run. The sides of a cluster run together.
   sides: { type: 'string', default: 'alone,restow' },
   hours: { type: 'string', default: '2' },
+  speed: { type: 'string', default: '6' },
   'work-limit': { type: 'string', default: '500000' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/real') },
   // Adds the model's figures for the ordinary clusters.
@@ -22,7 +23,7 @@ const { values } = readFlags(process.argv.slice(2), {
 });
 const program = values['cluster-autoscaler'];
 const autoscaler = program ? 'cluster-autoscaler' : 'karpenter';
-const hours = Number(values.hours);
+const [hours, speed] = [values.hours, values.speed].map(Number);
 const sides = values.sides.split(',').map((side) => {
   if (!/^(alone|restow)\d*$/.test(side) && !(program && /^tuned\d*$/.test(side)))
     throw new UsageError('--sides takes alone and restow, and with --cluster-autoscaler also tuned');
@@ -45,11 +46,11 @@ for (const cluster of values.clusters.split(',')) {
   const runs = sides.map(async (each) => {
     const name = join(
       values.results,
-      [autoscaler, cluster.replaceAll(':', '-'), hours, each.side, each.workLimit ?? []].flat().join('-'),
+      [autoscaler, cluster.replaceAll(':', '-'), hours, speed, each.side, each.workLimit ?? []].flat().join('-'),
     );
     const drawn = caseOf(cluster, autoscaler, hours);
     if (!existsSync(`${name}.json`))
-      writeFileSync(`${name}.json`, JSON.stringify(await play(drawn, { ...each, hours, program, name })));
+      writeFileSync(`${name}.json`, JSON.stringify(await play(drawn, { ...each, hours, speed, program, name })));
     const played: Played = JSON.parse(readFileSync(`${name}.json`, 'utf8'));
     return { ...each, cluster, played, scenario: drawn.scenario };
   });

@@ -17,7 +17,7 @@ import { MINUTE } from '../../test/weeks/cluster.ts';
 import { type Host, TYPES, ZONES } from '../../test/weeks/ordinary/placement.ts';
 import { BATCH_FLAGS, fastKarpenter } from '../week/fast-karpenter.ts';
 import type { Case } from './cases.ts';
-import { SPEED, scaled } from './workloads.ts';
+import { scaled } from './workloads.ts';
 
 export interface Autoscaler {
   /** The name that a node of the model has on the control plane. */
@@ -67,9 +67,9 @@ function groupNode({ name, type, zone, pool }: Omit<Host, 'pods'>, minimum = 0) 
   };
 }
 
-export async function underKarpenter(cluster: Cluster, { start: { hosts } }: Case): Promise<Autoscaler> {
+export async function underKarpenter(cluster: Cluster, { start: { hosts } }: Case, speed: number): Promise<Autoscaler> {
   const { api } = cluster;
-  await startKarpenter(cluster, TYPES.map(asOffered), fastKarpenter(SPEED), BATCH_FLAGS, ZONES);
+  await startKarpenter(cluster, TYPES.map(asOffered), fastKarpenter(speed), BATCH_FLAGS, ZONES);
   // Without this label, a new node is not Ready until the benchmark lets it join.
   const pool = `${POOLS}/default`;
   const before = await api.patch(pool, { spec: { template: { metadata: { labels: { [ALIVE]: null } } } } });
@@ -89,6 +89,7 @@ export async function underKarpenter(cluster: Cluster, { start: { hosts } }: Cas
 export async function underClusterAutoscaler(
   cluster: Cluster,
   { start, pools, minimum }: Case,
+  speed: number,
   program: string,
   threshold = 0.5,
 ): Promise<Autoscaler> {
@@ -118,7 +119,7 @@ export async function underClusterAutoscaler(
       ...['--cloud-provider=kwok', `--kubeconfig=${kubeconfig}`, `--address=127.0.0.1:${await freePort()}`],
       ...['--leader-elect=false', '--kube-client-qps=60', '--kube-client-burst=120'],
       ...['--skip-nodes-with-local-storage=false', `--scale-down-utilization-threshold=${threshold}`],
-      ...Object.entries(TIMERS).map(([flag, milliseconds]) => `--${flag}=${scaled(milliseconds)}`),
+      ...Object.entries(TIMERS).map(([flag, milliseconds]) => `--${flag}=${scaled(milliseconds, speed)}`),
     ];
     const env = { KWOK_PROVIDER_MODE: 'local', POD_NAMESPACE: 'kube-system', KUBECONFIG: kubeconfig };
     await cluster

@@ -2,7 +2,6 @@ import { SHIELDED } from '../../client/execute/names.ts';
 import type { Api, List } from '../../test/cluster/api.ts';
 import { ALIVE } from '../../test/cluster/start.ts';
 import { DRAINING, type WatchedNode } from '../week/meter.ts';
-import { SPEED } from './workloads.ts';
 
 const LAUNCH_MS = 90_000;
 
@@ -24,6 +23,7 @@ export class Cloud {
   /** @returns the function that stops it */
   async start(
     api: Api,
+    speed: number,
     priceOf: (labels: WatchedNode['metadata']['labels']) => number,
     say: (line: string) => void,
   ): Promise<() => void> {
@@ -47,7 +47,7 @@ export class Cloud {
       // Cluster Autoscaler's kwok provider gives every node its template's hostname.
       const joined = { metadata: { labels: { [ALIVE]: 'true', 'kubernetes.io/hostname': name } } };
       // The node or the whole cluster may be gone by then.
-      setTimeout(() => api.patch(`/api/v1/nodes/${name}`, joined).catch(() => undefined), LAUNCH_MS / SPEED);
+      setTimeout(() => api.patch(`/api/v1/nodes/${name}`, joined).catch(() => undefined), LAUNCH_MS / speed);
     });
   }
 }

@@ -21,10 +21,12 @@ import { startAgent } from '../week/tools.ts';
 import { asOffered, underClusterAutoscaler, underKarpenter } from './autoscalers.ts';
 import type { Case } from './cases.ts';
 import { Cloud } from './cloud.ts';
-import { create, createAll, SPEED, update } from './workloads.ts';
+import { create, createAll, update } from './workloads.ts';
 
 export interface Playing {
   readonly hours: number;
+  /** Simulated seconds per real one. */
+  readonly speed: number;
   /** The path of Cluster Autoscaler. Without it, Karpenter runs. */
   readonly program: string | undefined;
   readonly threshold: number | undefined;
@@ -43,11 +45,11 @@ export interface Played extends Totals {
 }
 
 /** The chart values that differ from the guide's command: its timers run on the benchmark's clock. */
-function valuesFor({ program, workLimit }: Playing): string {
+function valuesFor({ speed, program, workLimit }: Playing): string {
   const policy = { ...DEFAULT_POLICY, removalTimeout: '30m', ...guidedPolicy(program ? 'cluster-autoscaler' : 'karpenter'), workLimit };
   const settings = Object.entries(policy).map(([key, value]) => {
     const duration = parseDuration(`${value}`);
-    return `agent.config.policy.${key}=${duration === undefined ? value : `${duration / SPEED / 1000}s`}`;
+    return `agent.config.policy.${key}=${duration === undefined ? value : `${duration / speed / 1000}s`}`;
   });
   return [
     ...settings,
@@ -58,7 +60,7 @@ function valuesFor({ program, workLimit }: Playing): string {
 /** Plays a case on a fresh control plane. */
 export async function play(played: Case, playing: Playing): Promise<Played> {
   const { start, churnSeed } = played;
-  const { hours, program, threshold, workLimit, name } = playing;
+  const { hours, speed, program, threshold, workLimit, name } = playing;
   start.playEvents();
   start.reconcile();
   const types = [
@@ -71,20 +73,20 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
   const stops: (() => void)[] = [];
   try {
     const autoscaler = await (program
-      ? underClusterAutoscaler(cluster, played, program, threshold)
-      : underKarpenter(cluster, played));
-    await createAll(cluster, start, autoscaler.realName);
+      ? underClusterAutoscaler(cluster, played, speed, program, threshold)
+      : underKarpenter(cluster, played, speed));
+    await createAll(cluster, start, autoscaler.realName, speed);
     stops.push(await provideVolumes(api));
     const release = workLimit && (await startAgent(cluster, types.map(asOffered), valuesFor(playing)));
     if (release) await runContainer(cluster, 'restow-sweeper');
-    const [meter, cloud] = [new Meter(SPEED, priceOf), new Cloud()];
+    const [meter, cloud] = [new Meter(speed, priceOf), new Cloud()];
     writeFileSync(`${name}.log`, '');
     const say = (line: string) =>
       appendFileSync(
         `${name}.log`,
         `${(60 * meter.hour).toFixed(1)} ${meter.totals.bills.at(-1)?.[1].toFixed(3)} ${line}\n`,
       );
-    stops.push(await cloud.start(api, priceOf, say));
+    stops.push(await cloud.start(api, speed, priceOf, say));
     await autoscaler.release();
     stops.push(await meter.start(api));
     if (release) await release();
@@ -107,7 +109,7 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
       for (const app of start.apps.values()) {
         meter.expect(app.name, app.replicas);
         if (written.get(app) === stateOf(app)) continue;
-        await (written.has(app) ? update : create)(api, app);
+        await (written.has(app) ? update : create)(api, app, speed);
         written.set(app, stateOf(app));
         say(`${app.name} has ${stateOf(app)}, ${app.cpu}m each`);
       }

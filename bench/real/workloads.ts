@@ -8,22 +8,20 @@ import type { App } from '../../test/weeks/ordinary/apps.ts';
 import type { OrdinaryCluster } from '../../test/weeks/ordinary/cluster.ts';
 import { controllersOf, NAMESPACE, templateOf } from '../../test/weeks/ordinary/objects.ts';
 
-/** Simulated seconds per real one. */
-export const SPEED = 12;
 /** The mean of the model's times from a pod's start until it is Ready. */
 const READY_MS = 25_000;
 
 /** A simulated duration on the real clock, in Go's notation. */
-export const scaled = (milliseconds: number): string => `${Math.round(milliseconds / SPEED)}ms`;
+export const scaled = (milliseconds: number, speed: number): string => `${Math.round(milliseconds / speed)}ms`;
 
-function podOf(app: App): { metadata: object; spec: object } {
+function podOf(app: App, speed: number): { metadata: object; spec: object } {
   const { metadata, spec } = templateOf(app);
   const annotations = {
     ...metadata.annotations,
     ...QUICK_PODS,
     ...(app.duration
-      ? { [FAULT.doneAfter]: scaled(app.duration) }
-      : { [FAULT.readyAfter]: scaled(READY_MS) }),
+      ? { [FAULT.doneAfter]: scaled(app.duration, speed) }
+      : { [FAULT.readyAfter]: scaled(READY_MS, speed) }),
     ...(app.isCrashing && { [FAULT.unready]: 'true' }),
   };
   return {
@@ -32,9 +30,9 @@ function podOf(app: App): { metadata: object; spec: object } {
   };
 }
 
-export async function create(api: Api, app: App): Promise<void> {
+export async function create(api: Api, app: App, speed: number): Promise<void> {
   const { name } = app;
-  const template = podOf(app);
+  const template = podOf(app, speed);
   if (app.kind === 'Pod')
     await api.post(`/api/v1/namespaces/${NAMESPACE}/pods`, {
       ...template,
@@ -57,9 +55,9 @@ export async function create(api: Api, app: App): Promise<void> {
     });
 }
 
-export async function update(api: Api, app: App): Promise<void> {
+export async function update(api: Api, app: App, speed: number): Promise<void> {
   await api.patch(`/apis/apps/v1/namespaces/${NAMESPACE}/deployments/${app.name}`, {
-    spec: { replicas: app.replicas, template: podOf(app) },
+    spec: { replicas: app.replicas, template: podOf(app, speed) },
   });
 }
 
@@ -71,6 +69,7 @@ export async function createAll(
   cluster: Cluster,
   { apps, hosts }: OrdinaryCluster,
   realName: (node: string) => string,
+  speed: number,
 ): Promise<void> {
   const { api } = cluster;
   const { daemons = [], others = [] } = Object.groupBy(apps.values(), ({ kind }) =>
@@ -83,7 +82,7 @@ export async function createAll(
     .sort((a, b) => a.name.localeCompare(b.name));
   await makeNamespace(api, NAMESPACE);
   await cluster.stopScheduler();
-  for (const app of others) await create(api, app);
+  for (const app of others) await create(api, app, speed);
   await bindAll(
     api,
     others.map((app) => ({
@@ -92,7 +91,7 @@ export async function createAll(
     })),
   );
   await cluster.startScheduler();
-  for (const app of daemons) await create(api, app);
+  for (const app of daemons) await create(api, app, speed);
   const crashing = others.filter(({ isCrashing }) => isCrashing).map(({ name }) => name);
   await until('the pods are Ready', () => areOwnersSettled(api, crashing));
 }
