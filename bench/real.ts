@@ -46,11 +46,16 @@ for (const cluster of values.clusters.split(',')) {
   const runs = sides.map(async (each) => {
     const name = join(
       values.results,
-      [autoscaler, cluster.replaceAll(':', '-'), hours, speed, each.side, each.workLimit ?? []].flat().join('-'),
+      [autoscaler, cluster.replaceAll(':', '-'), hours, speed, each.side, each.workLimit ?? []]
+        .flat()
+        .join('-'),
     );
     const drawn = caseOf(cluster, autoscaler, hours);
     if (!existsSync(`${name}.json`))
-      writeFileSync(`${name}.json`, JSON.stringify(await play(drawn, { ...each, hours, speed, program, name })));
+      writeFileSync(
+        `${name}.json`,
+        JSON.stringify(await play(drawn, { ...each, hours, speed, program, name })),
+      );
     const played: Played = JSON.parse(readFileSync(`${name}.json`, 'utf8'));
     return { ...each, cluster, played, scenario: drawn.scenario };
   });

@@ -67,7 +67,11 @@ function groupNode({ name, type, zone, pool }: Omit<Host, 'pods'>, minimum = 0) 
   };
 }
 
-export async function underKarpenter(cluster: Cluster, { start: { hosts } }: Case, speed: number): Promise<Autoscaler> {
+export async function underKarpenter(
+  cluster: Cluster,
+  { start: { hosts } }: Case,
+  speed: number,
+): Promise<Autoscaler> {
   const { api } = cluster;
   await startKarpenter(cluster, TYPES.map(asOffered), fastKarpenter(speed), BATCH_FLAGS, ZONES);
   // Without this label, a new node is not Ready until the benchmark lets it join.

@@ -46,7 +46,12 @@ export interface Played extends Totals {
 
 /** The chart values that differ from the guide's command: its timers run on the benchmark's clock. */
 function valuesFor({ speed, program, workLimit }: Playing): string {
-  const policy = { ...DEFAULT_POLICY, removalTimeout: '30m', ...guidedPolicy(program ? 'cluster-autoscaler' : 'karpenter'), workLimit };
+  const policy = {
+    ...DEFAULT_POLICY,
+    removalTimeout: '30m',
+    ...guidedPolicy(program ? 'cluster-autoscaler' : 'karpenter'),
+    workLimit,
+  };
   const settings = Object.entries(policy).map(([key, value]) => {
     const duration = parseDuration(`${value}`);
     return `agent.config.policy.${key}=${duration === undefined ? value : `${duration / speed / 1000}s`}`;

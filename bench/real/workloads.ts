@@ -12,7 +12,8 @@ import { controllersOf, NAMESPACE, templateOf } from '../../test/weeks/ordinary/
 const READY_MS = 25_000;
 
 /** A simulated duration on the real clock, in Go's notation. */
-export const scaled = (milliseconds: number, speed: number): string => `${Math.round(milliseconds / speed)}ms`;
+export const scaled = (milliseconds: number, speed: number): string =>
+  `${Math.round(milliseconds / speed)}ms`;
 
 function podOf(app: App, speed: number): { metadata: object; spec: object } {
   const { metadata, spec } = templateOf(app);
