@@ -46,5 +46,7 @@ export interface Variables {
   work?: number;
   /** Plans of strategies that the exit check rejected in this request. */
   rejected?: number;
+  /** For a 401: the check that failed. */
+  refusal?: string | undefined;
 }
 export type AppEnv = { Variables: Variables };

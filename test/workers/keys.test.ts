@@ -24,8 +24,9 @@ function start(replaced: Parameters<typeof startApp>[0] = {}) {
 const post = (body: unknown): RequestInit => ({ method: 'POST', body: JSON.stringify(body) });
 
 describe('authorization', () => {
-  test('every invalid key gets the same refusal', async () => {
-    const ask = start({ now: () => HOUR });
+  test('every invalid key gets the same refusal, and only the log says why', async () => {
+    const logged = new Set<unknown>();
+    const ask = start({ now: () => HOUR, log: ({ refusal }) => logged.add(refusal) });
     const good = await keyOf('acme', ['read']);
     const expired = await keyOf('acme', ['admin'], HOUR);
     const revoked = await keyOf('acme', ['admin']);
@@ -37,8 +38,17 @@ describe('authorization', () => {
     );
     expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 401));
     expect(new Set(await Promise.all(answers.map((answer) => answer.text()))).size).toBe(1);
+    expect(logged).toEqual(
+      new Set(['missing', 'malformed', 'secret', 'expired', 'revoked'].map((check) => `key-${check}`)),
+    );
     expect(answers[0]?.headers.get('WWW-Authenticate')).toBe('Bearer');
     expect((await ask('/v1/me', good.key)).status).toBe(200);
+  });
+
+  test('an empty list of deployments is refused, rather than taken for all', async () => {
+    const { key } = await keyOf('acme', ['admin']);
+    const answer = await start()('/v1/keys', key, post({ name: 'a', scopes: ['read'], deployments: [] }));
+    expect(answer.status).toBe(422);
   });
 
   test('a key does what its scopes say', async () => {

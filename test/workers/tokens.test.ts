@@ -88,7 +88,7 @@ test.each([
 });
 
 test('a wrong issuer, audience, signature or expiry is refused', async () => {
-  const { ask, issuer } = start();
+  const { ask, issuer, log } = start();
   const good = { groups: 'sre' };
   expect((await ask(await sign(good))).status).toBe(200);
   const bad = {
@@ -109,6 +109,11 @@ test('a wrong issuer, audience, signature or expiry is refused', async () => {
     cut: (await sign(good)).slice(0, 60),
   };
   for (const [fault, token] of Object.entries(bad)) expect((await ask(token)).status, fault).toBe(401);
+  expect(log.flatMap(({ refusal }) => refusal ?? [])).toEqual(
+    ['iss', 'aud', 'signature', 'signature', 'exp', 'exp', 'nbf', 'sub', 'malformed'].map(
+      (check) => `token-${check}`,
+    ),
+  );
   expect(issuer.requests).toBe(2);
 });
 

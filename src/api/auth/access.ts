@@ -69,8 +69,10 @@ async function actorOf(
   const given = await readKey(bearer);
   if (!given) {
     const actor = await issuers.actorOf(bearer);
-    if (actor) return actor;
-    throw unauthorized(bearer.startsWith('eyJ'));
+    if (!('refusal' in actor)) return actor;
+    throw bearer.startsWith('eyJ')
+      ? unauthorized(actor.refusal, true)
+      : unauthorized(bearer ? 'key-malformed' : 'key-missing');
   }
   if (db === undefined)
     throw new RequestProblem(
@@ -78,7 +80,9 @@ async function actorOf(
       'API keys cannot be verified because the database is unavailable.',
     );
   const key = await findKey(db, given.id);
-  if (!key || !isValid(key, given.hash, now())) throw unauthorized();
+  if (!key) throw unauthorized('key-unknown');
+  const refusal = refusalOf(key, given.hash, now());
+  if (refusal) throw unauthorized(refusal);
   // Only the server writes `scopes`, so the cast is safe.
   const scopes = key.scopes.split(' ') as Scope[];
   const { tenant, expiresAt } = key;
@@ -86,18 +90,19 @@ async function actorOf(
 }
 
 /** The same response for every cause, so that it does not reveal which keys exist. */
-function unauthorized(isToken = false): RequestProblem {
+function unauthorized(refusal: string, isToken = false): RequestProblem {
   const detail = isToken
     ? 'The token has expired, or its issuer, audience or signature is not trusted.'
     : 'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…';
-  return new RequestProblem('unauthorized', detail, { headers: { 'WWW-Authenticate': 'Bearer' } });
+  return new RequestProblem('unauthorized', detail, { headers: { 'WWW-Authenticate': 'Bearer' }, refusal });
 }
 
 /** Comparing hashes of 256 random bits needs no constant time: the timing reveals nothing about the secret. */
-function isValid(key: StoredKey, hash: string, now: number): boolean {
+function refusalOf(key: StoredKey, hash: string, now: number): string | undefined {
   const { revokedAt, expiresAt, secretHash, formerSecrets } = key;
-  if (revokedAt !== null || (expiresAt !== null && expiresAt <= now)) return false;
-  return goodSecrets(secretHash, formerSecrets, now).includes(hash);
+  if (revokedAt !== null) return 'key-revoked';
+  if (expiresAt !== null && expiresAt <= now) return 'key-expired';
+  return goodSecrets(secretHash, formerSecrets, now).includes(hash) ? undefined : 'key-secret';
 }
 
 /**

@@ -15,6 +15,11 @@ interface Discovered {
   until: number;
 }
 
+/** The check that a token failed: `token-` and a claim's name, `signature` or `malformed`. */
+interface Refusal {
+  refusal: string;
+}
+
 /** Verifies the tokens of trusted issuers, and caches their metadata and keys. */
 export class Issuers {
   readonly #service: Pick<Service, 'issuers' | 'fetch' | 'now'>;
@@ -26,21 +31,25 @@ export class Issuers {
 
   /**
    * Several entries may have one issuer, as self-managed clusters do. The first that grants access decides.
-   * @returns undefined unless a trusted issuer signed the token for this service
+   * @returns a refusal unless a trusted issuer signed the token for this service
    * @throws RequestProblem `forbidden` if no rule matches
    */
-  async actorOf(token: string, entries = this.#service.issuers ?? []): Promise<Actor | undefined> {
+  async actorOf(token: string, entries = this.#service.issuers ?? []): Promise<Actor | Refusal> {
     const claimed = issuerOf(token);
     let refused: string | undefined;
+    let failed: Refusal = { refusal: claimed === undefined ? 'token-malformed' : 'token-iss' };
     for (const entry of entries.filter(({ issuer }) => issuer === claimed)) {
       const claims = await this.#verify(entry, token);
-      if (!claims) continue;
+      if (typeof claims === 'string') {
+        failed = { refusal: `token-${claims}` };
+        continue;
+      }
       const { id, access } = applyRules(entry, claims);
       if (access) return { id, ...access, expiresAt: 1_000 * Number(claims.exp) };
       refused = id;
     }
     if (refused) throw new RequestProblem('forbidden', `No rule gives ${refused.slice(0, 200)} access.`);
-    return undefined;
+    return failed;
   }
 
   async discover(entry: TrustedIssuer): Promise<Discovered> {
@@ -71,7 +80,8 @@ export class Issuers {
     };
   }
 
-  async #verify(entry: TrustedIssuer, token: string): Promise<jose.JWTPayload | undefined> {
+  /** The token's claims, or the name of the check that failed. */
+  async #verify(entry: TrustedIssuer, token: string): Promise<jose.JWTPayload | string> {
     const { issuer, audience, jwks } = entry;
     const remote: jose.JWTVerifyGetKey = async (...args) => {
       const { keys } = await this.discover(entry);
@@ -89,10 +99,13 @@ export class Issuers {
         currentDate: new Date(this.#service.now()),
         clockTolerance: CLOCK_TOLERANCE_S,
       });
-      return typeof payload.sub === 'string' && payload.sub !== '' ? payload : undefined;
+      return typeof payload.sub === 'string' && payload.sub !== '' ? payload : 'sub';
     } catch (error) {
       if (error instanceof RequestProblem) throw error;
-      return undefined;
+      const { JWTClaimValidationFailed, JWTExpired } = jose.errors;
+      return error instanceof JWTClaimValidationFailed || error instanceof JWTExpired
+        ? error.claim
+        : 'signature';
     }
   }
 }

@@ -67,15 +67,15 @@ export function signIn(app: OpenAPIHono<AppEnv>, service: Service, issuers: Issu
     const entry = named(context);
     const attempt = readInput(await readBody(context.req.raw), readReturn);
     const actor = await issuers.actorOf(await idToken(issuers, entry, attempt, pageOf(context)), [entry]);
-    if (!actor) throw refusal('the ID token is not valid');
+    if ('refusal' in actor) throw refusal('the ID token is not valid', actor);
     return context.json({ key: await startSession(context, service, actor) }, 200, NO_STORE);
   });
 }
 
 const pageOf = ({ req }: Context<AppEnv>): string => new URL('/', req.url).href;
 
-function refusal(why: string): RequestProblem {
-  return new RequestProblem('unauthorized', `The sign-in failed: ${why.slice(0, 300)}.`);
+function refusal(why: string, logged = { refusal: 'sign-in' }): RequestProblem {
+  return new RequestProblem('unauthorized', `The sign-in failed: ${why.slice(0, 300)}.`, logged);
 }
 
 /** Exchanges the code. The access token is of no use, because many issuers make it opaque. */

@@ -22,6 +22,7 @@ export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, '
   app.onError((error, context) => {
     if (error instanceof RequestProblem) {
       if (error.cause) log({ level: 'error', request: context.get('requestId'), ...faultOf(error.cause) });
+      context.set('refusal', error.refusal);
       const body = problemBody(error.code, error.detail, error.input);
       return problemResponse(body, { ...(body.status === 503 && RETRY_AFTER), ...error.headers });
     }

@@ -24,6 +24,7 @@ export function observe({ log, newId }: Pick<Service, 'log' | 'newId'>): Middlew
       cache: context.get('cache'),
       work: context.get('work'),
       rejected: context.get('rejected'),
+      refusal: context.get('refusal'),
     });
   };
 }

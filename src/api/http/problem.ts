@@ -223,11 +223,13 @@ export class RequestProblem extends Error {
   readonly detail: string;
   readonly input: InputErrors | undefined;
   readonly headers: Record<string, string>;
+  /** The check of the credentials that failed. It is logged, and kept from the caller. */
+  readonly refusal: string | undefined;
 
   constructor(
     code: ProblemCode,
     detail: string,
-    more: { input?: InputErrors; headers?: Record<string, string>; cause?: unknown } = {},
+    more: { input?: InputErrors; headers?: Record<string, string>; cause?: unknown; refusal?: string } = {},
   ) {
     super(`${code}: ${detail}`, { cause: more.cause });
     this.name = 'RequestProblem';
@@ -235,6 +237,7 @@ export class RequestProblem extends Error {
     this.detail = detail;
     this.input = more.input;
     this.headers = more.headers ?? {};
+    this.refusal = more.refusal;
   }
 }
 
