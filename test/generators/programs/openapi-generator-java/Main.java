@@ -1,6 +1,7 @@
 import org.openapitools.client.ApiClient;
 import org.openapitools.client.api.JobsApi;
 import org.openapitools.client.api.PlansApi;
+import org.openapitools.client.model.KeyRequest;
 import org.openapitools.client.model.PlanRequest;
 
 public class Main {
@@ -11,6 +12,9 @@ public class Main {
     request.getSnapshot().getNodes().get(0).setPricePerHour("10.5");
     // This generator sends unset lists as empty ones, and an empty target is still a target.
     request.getOptions().setTarget(null);
+    if (new KeyRequest().toJson().contains("deployments")) {
+      throw new AssertionError("An unset limit of a key must not be sent.");
+    }
     var plan = new PlansApi(client).createPlan(request);
     var jobs = new JobsApi(client);
     var id = jobs.createJob(request, null, null).getId();
