@@ -14,7 +14,7 @@ import type { Task } from '../task.ts';
 import { schedule } from './pack.ts';
 import { Annealing } from './packing/anneal.ts';
 import { removeOverload } from './packing/node-search.ts';
-import { changeNodes } from './packing/open-close.ts';
+import { changeNodes, openKept } from './packing/open-close.ts';
 import { Packing } from './packing/packing.ts';
 import { replicasOf } from './packing/replicas.ts';
 import { guidingAlpha, offer, type State } from './state.ts';
@@ -45,8 +45,7 @@ export function* resume(problem: Problem, state: State): Task<void> {
   const packing = new Packing(problem, replicasOf(problem), new Rng(state.random), options, replayed);
   const earlier = packing.node.slice();
   const [emptied, spare, pinned] = [new Set(from.emptied), new Set(from.spare), pinnedNodes(problem)];
-  for (const [node, isKept] of problem.kept.entries())
-    if (isKept && !problem.closed[node]) packing.setOpen(node, true);
+  openKept(packing);
   // A spare node serves the reserve best when it is empty, so the pods that have arrived there leave too.
   const refilled = packing.open.members.filter((n) => emptied.has(nodeNames[n]) || spare.has(nodeNames[n]));
   const stays = (node: number): boolean => pinned[node] === 1 || problem.kept[node] === 1;

@@ -6,6 +6,12 @@ import type { Move, Packing } from './packing.ts';
 const CANDIDATES = 24;
 const MORE_CANDIDATES = 200;
 
+/** A kept node is paid for anyway, so replicas may use it. */
+export function openKept(packing: Packing): void {
+  const { kept, closed } = packing.problem;
+  for (const [node, isKept] of kept.entries()) if (isKept && !closed[node]) packing.setOpen(node, true);
+}
+
 /**
  * Opens and closes nodes: residents of the opened ones return, and the closed ones are emptied, overloading others if
  * need be.

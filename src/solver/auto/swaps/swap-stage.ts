@@ -10,7 +10,7 @@ import { Rng } from '../../rng.ts';
 import { Meter, type Task } from '../../task.ts';
 import type { Context, StageEnd } from '../context.ts';
 import { pick } from '../packing/index-set.ts';
-import { changeNodes } from '../packing/open-close.ts';
+import { changeNodes, openKept } from '../packing/open-close.ts';
 import { orderMoves } from '../packing/order.ts';
 import { Packing } from '../packing/packing.ts';
 import { sum } from '../selection/node-classes.ts';
@@ -64,8 +64,7 @@ class SwapSearch {
     const options = { alpha: guidingAlpha(problem), evictions: 'chained', slots, heat: 1 } as const;
     const packing = new Packing(problem, replicas, new Rng(state.random), options, state.best);
     for (const node of spareNodes(problem, state.best) ?? []) packing.setOpen(node, true);
-    for (const [node, isKept] of problem.kept.entries())
-      if (isKept && !problem.closed[node]) packing.setOpen(node, true);
+    openKept(packing);
     packing.commit();
     this.#state = state;
     this.#packing = packing;
