@@ -7,7 +7,7 @@ import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
 import { gpuText, roomHeadline, roomOfferText } from '../../src/planning/report/room.ts';
-import { addedBy } from '../../src/planning/report/steps.ts';
+import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
   details,
   freesText,
@@ -156,6 +156,7 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
   // In order of importance, since each takes its lines from those that are left.
   const wrong = note(faults.length > 0 && `Already wrong: ${faults.join('; ')}.`);
   const steps = ifRoom(stepsTable(report, width, left));
+  const fruitless = requestedInVain(report).flatMap(note);
   const offer = note(report.roomOffer !== undefined && `${roomOfferText(report)}.`);
   const moves = note(report.moreMoves !== undefined && sentence(moreMovesText(report)));
   const blocker = note(blockerText(report));
@@ -165,6 +166,7 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
   return [
     ...steps,
     '',
+    ...fruitless,
     ...mix,
     ...moves,
     ...blocker,
@@ -172,6 +174,17 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
     ...wrong,
     ...offer,
     ...wrapped(more, width),
+  ];
+}
+
+/** The steps that `--steps` names and that the table lacks. */
+function requestedInVain({ steps }: Report): string[] {
+  const requested = steps.filter(({ isRequested }) => isRequested);
+  return [
+    ...fruitlessText(requested).map(sentence),
+    ...requested.flatMap(({ status, title, requires }) =>
+      status === 'needs-data' ? `${title}: ${requires}` : [],
+    ),
   ];
 }
 

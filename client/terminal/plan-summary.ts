@@ -158,8 +158,9 @@ function stepsTable({ steps, currency }: Report, width: number): string {
       ...indented([status === 'saves' && risk, requires].filter(Boolean).join(' ')),
     ],
   );
-  if (lines.length === 0) return '';
-  return asText([head, ...lines, ...fruitlessText(steps).map((text) => labelled('', text, width, 0))]);
+  if (lines.length === 0 && !steps.some(({ isRequested }) => isRequested)) return '';
+  const fruitless = fruitlessText(steps).map((text) => labelled('', text, width, 0));
+  return asText([...(lines.length > 0 ? [head] : []), ...lines, ...fruitless]);
 }
 
 function blockerText(blocker: Blocker, currency: string): string {

@@ -80,6 +80,11 @@ export interface SnapshotWarning {
 const MAX_SUBJECTS = 100;
 const NAMED = 3;
 
+/** Whether a code has more subjects than its warnings name. */
+export function hasUnnamed(warnings: readonly { code: string }[], code: SnapshotWarningCode): boolean {
+  return warnings.filter((each) => each.code === code).length > MAX_SUBJECTS;
+}
+
 /** Collects warnings, grouped by code and subject. */
 export class Warnings {
   readonly #groups = new Map<SnapshotWarningCode, Map<string, { named: string[]; count: number }>>();

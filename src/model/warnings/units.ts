@@ -59,16 +59,29 @@ function allocatable(node: Node, resource: string): bigint {
   return resourceUnits(resource, node.allocatable[resource] ?? 0);
 }
 
-function sizeFindings({ nodes, workloads }: Snapshot, { headroom = {} }: Plan['options']): Finding[] {
-  const requested = workloads.map(requestsOf);
+/** The workloads that request ten times what the largest node has. */
+export function oversized(
+  { nodes, workloads }: Snapshot,
+  resource: string,
+): { workload: Workload; units: bigint; largest: Node }[] {
+  const [largest] = nodes.toSorted((a, b) => Number(allocatable(b, resource) - allocatable(a, resource)));
+  const most = largest ? allocatable(largest, resource) : 0n;
+  // Bare bytes on the nodes have their own warning.
+  if (most === 0n || isFewBytes(resource, most, 4n * MIB)) return [];
+  return workloads.flatMap((workload) => {
+    const [, units] =
+      requestsOf(workload).find(([name, each]) => name === resource && each >= 10n * most) ?? [];
+    return units ? { workload, units, largest } : [];
+  });
+}
+
+function sizeFindings(snapshot: Snapshot, { headroom = {} }: Plan['options']): Finding[] {
+  const { nodes } = snapshot;
   const tooLarge = (resource: string, hint: string): Finding => {
-    const [largest] = nodes.toSorted((a, b) => Number(allocatable(b, resource) - allocatable(a, resource)));
-    const most = largest ? allocatable(largest, resource) : 0n;
-    const messages = workloads.flatMap((workload, w) => {
-      const [, units] = requested[w].find(([name, each]) => name === resource && each >= 10n * most) ?? [];
-      // Bare bytes on the nodes have their own warning.
-      if (!units || most === 0n || isFewBytes(resource, most, 4n * MIB)) return [];
-      const [wanted, offered] = [units, most].map((each) => formatUnits(resource, each));
+    const messages = oversized(snapshot, resource).map(({ workload, units, largest }) => {
+      const [wanted, offered] = [units, allocatable(largest, resource)].map((each) =>
+        formatUnits(resource, each),
+      );
       return `${workloadKey(workload)}: requests.${resource} is ${wanted}, but the largest node, ${largest.name}, has ${offered}. ${hint}`;
     });
     return [`requests.${resource}`, messages];

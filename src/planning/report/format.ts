@@ -188,6 +188,7 @@ const Step = z
       .describe(
         "`saves`: cheaper than the step before. `unsettled`: the search found nothing, but its bound leaves room for a saving. `included`: the report's own plan already allows it. `needs-data`: see `requires`.",
       ),
+    isRequested: z.boolean().optional().describe('True if the option `steps` names it.'),
     monthlyCost: Amount.optional().describe('The bill with this step and all steps before it.'),
     monthlySaving: Amount.optional().describe("Today's bill less `monthlyCost`."),
     gap: Amount.optional().describe('How far the step can be from its optimum, as a fraction.'),
@@ -255,7 +256,12 @@ const Next = z
 export type Next = z.infer<typeof Next>;
 
 const ReportWarning = z
-  .strictObject({ code: z.string(), subject: z.string(), message: z.string() })
+  .strictObject({
+    code: z.string(),
+    subject: z.string(),
+    workloads: z.array(z.string()).optional().describe('For `spread-lost`: all workloads that it concerns.'),
+    message: z.string(),
+  })
   .meta({ id: 'ReportWarning' });
 export type ReportWarning = z.infer<typeof ReportWarning>;
 

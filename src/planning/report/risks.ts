@@ -1,10 +1,11 @@
 /** Selects what a reader must know before deciding: what the plan does, and what makes its figures doubtful. */
 
+import { hasUnnamed } from '../../kubernetes/warnings.ts';
 import { isReplicatedOnly } from '../../model/options/restarts.ts';
 import type { Move, Plan } from '../../model/plan.ts';
 import { countReplicas } from '../../model/replicas/placement.ts';
-import { workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { oversized } from '../../model/warnings/units.ts';
 import { ownerKey } from '../rebind.ts';
 import type { Solved } from '../solve-request.ts';
 import { byProtection, isProtectionWarning, movedUnprotected, ofMoved } from '../unprotected.ts';
@@ -150,7 +151,7 @@ export function risksOf(
       ['tight-packing', isTight && TIGHT_PACKING],
       ...[...(plan.unmet ?? []), ...(plan.unreached ?? [])].map(({ message }): Entry => ['unmet', message]),
       ...Array.from(SETBACKS, ([code, worded]): Entry => {
-        const names = subjects(code).flatMap((subject) => subject.split(', '));
+        const names = warnings.flatMap((one) => (one.code === code ? (one.workloads ?? one.subject) : []));
         return [code, names.length > 0 && worded(someOf(names, NAMES))];
       }),
     ]),
@@ -166,10 +167,6 @@ function harms(solved: Solved): Entry[] {
   // An operator's evictable pod may have no emptyDir.
   const whose = plan.options.restarts === 'evictable' ? ['any', 'any'] : ['its', 'their'];
   const stopping = movesOf(plan).filter(({ mode }) => mode === 'recreate');
-  // The conversion names only so many workloads with an emptyDir, and counts the rest.
-  const hasUnnamed = snapshot.warnings?.some(
-    ({ code, message }) => code === 'empty-dir' && /^\d+ more /.test(message),
-  );
   return [
     [
       'empty-dir',
@@ -178,7 +175,9 @@ function harms(solved: Solved): Entry[] {
     ],
     [
       'empty-dir',
-      hasUnnamed === true && plan.slots.length > 0 && 'Further moved pods may lose emptyDir data.',
+      hasUnnamed(snapshot.warnings ?? [], 'empty-dir') &&
+        plan.slots.length > 0 &&
+        'Further moved pods may lose emptyDir data.',
     ],
     [
       'downtime',
@@ -193,13 +192,8 @@ function harms(solved: Solved): Entry[] {
 }
 
 /** A pod that asks for too much and never ran changes no saving. It is reported as pending. */
-function isOfPendingPod({ code, message }: ReportWarning, { request, plan }: Solved): boolean {
-  return (
-    code === 'implausible-amount' &&
-    !plan.options.makeRoom &&
-    !message.endsWith(' more.') &&
-    request.snapshot.workloads.some(
-      (each) => countReplicas(each) === 0 && message.startsWith(`${workloadKey(each)}: `),
-    )
-  );
+function isOfPendingPod({ code, subject }: ReportWarning, { request, plan }: Solved): boolean {
+  const resource = ['cpu', 'memory'].find((name) => subject === `requests.${name}`);
+  if (code !== 'implausible-amount' || !resource || plan.options.makeRoom) return false;
+  return oversized(request.snapshot, resource).every(({ workload }) => countReplicas(workload) === 0);
 }

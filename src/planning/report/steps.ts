@@ -76,8 +76,10 @@ export async function furtherSteps(
     figures: figuresOf(plan, plan, first),
   };
   const steps: Step[] = [];
-  const chosen = STEPS.filter(({ id }) => options.steps?.some((one) => one === id) ?? true);
-  for (const rule of chosen.filter(({ isListed }) => isListed?.(first.request) ?? true)) {
+  const chosen = STEPS.filter(
+    ({ id, isListed }) => options.steps?.some((one) => one === id) ?? isListed?.(first.request) ?? true,
+  );
+  for (const rule of chosen) {
     const [step, next] = await tryStep(rule, reached, first, solve);
     steps.push(step);
     onStep?.(step);
@@ -96,6 +98,7 @@ async function tryStep(
     id: rule.id,
     title: rule.title,
     status,
+    ...(first.request.options.steps && { isRequested: true }),
     risk: rule.risk(reached.request),
     ...(requires && { requires }),
     flags: flagsOf(options, first.plan),
