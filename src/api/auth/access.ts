@@ -53,26 +53,14 @@ async function actorOf(
   issuers: Issuers,
 ): Promise<Actor> {
   const header = request.headers.get('Authorization');
-  if (keys === 'off') {
-    if (!isLoopback(new URL(request.url).hostname))
-      throw new RequestProblem('forbidden', 'In local mode, the server accepts only loopback requests.');
-    if (PROXY_HEADERS.some((name) => request.headers.has(name)))
-      throw new RequestProblem(
-        'forbidden',
-        'In local mode, the server rejects requests through a proxy. Start it with --keys on.',
-      );
-    if (isForeignPage(request.headers.get('Origin'), corsOrigins))
-      throw new RequestProblem('forbidden', 'In local mode, the server rejects requests from other sites.');
-    return LOCAL;
-  }
+  if (keys === 'off') return localActor(request, corsOrigins);
   const bearer = header?.replace(/^Bearer +/i, '') ?? '';
+  if (!bearer) throw unauthorized('key-missing');
   const given = await readKey(bearer);
   if (!given) {
     const actor = await issuers.actorOf(bearer);
     if (!('refusal' in actor)) return actor;
-    throw bearer.startsWith('eyJ')
-      ? unauthorized(actor.refusal, true)
-      : unauthorized(bearer ? 'key-malformed' : 'key-missing');
+    throw unauthorized(bearer.startsWith('eyJ') ? actor.refusal : 'key-malformed');
   }
   if (db === undefined)
     throw new RequestProblem(
@@ -89,9 +77,22 @@ async function actorOf(
   return { id: key.actor ?? key.id, tenant, scopes, expiresAt, deployments: key.deployments ?? undefined };
 }
 
+function localActor({ url, headers }: Request, corsOrigins: readonly string[]): Actor {
+  if (!isLoopback(new URL(url).hostname))
+    throw new RequestProblem('forbidden', 'In local mode, the server accepts only loopback requests.');
+  if (PROXY_HEADERS.some((name) => headers.has(name)))
+    throw new RequestProblem(
+      'forbidden',
+      'In local mode, the server rejects requests through a proxy. Start it with --keys on.',
+    );
+  if (isForeignPage(headers.get('Origin'), corsOrigins))
+    throw new RequestProblem('forbidden', 'In local mode, the server rejects requests from other sites.');
+  return LOCAL;
+}
+
 /** The same response for every cause, so that it does not reveal which keys exist. */
-function unauthorized(refusal: string, isToken = false): RequestProblem {
-  const detail = isToken
+function unauthorized(refusal: string): RequestProblem {
+  const detail = refusal.startsWith('token-')
     ? 'The token has expired, or its issuer, audience or signature is not trusted.'
     : 'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…';
   return new RequestProblem('unauthorized', detail, { headers: { 'WWW-Authenticate': 'Bearer' }, refusal });
