@@ -1,3 +1,4 @@
+import { poolNameOf } from '../../src/model/options/openable.ts';
 import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { Move, Plan, PlanClaim } from '../../src/model/plan.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
@@ -117,7 +118,7 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
 function nodeRenamer(openable: ResolvedOptions['openable'], rename: Rename): (name: string) => string {
   const pools = new Set(openable?.map(({ name }) => name));
   return (name) => {
-    const pool = name.replace(/-new-\d+$/, '');
+    const pool = poolNameOf(name);
     return pools.has(pool) ? rename('node', pool) + name.slice(pool.length) : rename('node', name);
   };
 }

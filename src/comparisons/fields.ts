@@ -1,5 +1,6 @@
 import { pointer } from '../model/input-error.ts';
 import { byName } from '../model/replicas/placement.ts';
+import { isRecord, own } from '../model/values/records.ts';
 
 export interface FieldDifference {
   pointer: string;
@@ -26,12 +27,4 @@ export function fieldDifferences(
       ...(other !== undefined && { second: other }),
     },
   ];
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function own(record: Record<string, unknown>, key: string): unknown {
-  return Object.hasOwn(record, key) ? record[key] : undefined;
 }

@@ -1,8 +1,7 @@
-export type JsonRecord = Record<string, unknown>;
+import { isRecord } from '../model/values/records.ts';
 
-export function isRecord(value: unknown): value is JsonRecord {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+export { isRecord };
+export type JsonRecord = Record<string, unknown>;
 
 /** The object at a path, or an empty one where there is none. */
 export function recordAt(value: unknown, ...path: readonly string[]): JsonRecord {

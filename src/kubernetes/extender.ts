@@ -1,4 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
+import { isRecord } from '../input/record.ts';
 
 /**
  * kube-scheduler's HTTP extender protocol (`k8s.io/kube-scheduler/extender/v1`). Its Go types have no JSON tags,
@@ -88,8 +89,4 @@ function nameOf(node: unknown): string | undefined {
   const metadata = isRecord(node) ? node['metadata'] : undefined;
   const name = isRecord(metadata) ? metadata['name'] : undefined;
   return typeof name === 'string' ? name : undefined;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -2,7 +2,7 @@
 
 import type { Offer } from '../model/cluster-facts.ts';
 import { LIMITS } from '../model/limits.ts';
-import type { OpenablePool } from '../model/options/openable.ts';
+import { type OpenablePool, poolNameOf } from '../model/options/openable.ts';
 import type { RestartOptions } from '../model/options/restarts.ts';
 import type { Plan } from '../model/plan.ts';
 import { parseQuantity } from '../model/quantity.ts';
@@ -122,7 +122,7 @@ export function withinLimits(
     ]),
   );
   const offerOf = new Map(offers.map((offer) => [offer.pool.name, offer]));
-  const byPool = Map.groupBy(opened, ({ node }) => node.replace(/-new-\d+$/, ''));
+  const byPool = Map.groupBy(opened, ({ node }) => poolNameOf(node));
   let isCut = false;
   const pools = (options.openable ?? []).flatMap((pool) => {
     const { group, capacity } = offerOf.get(pool.name) ?? {};

@@ -1,5 +1,7 @@
 import type { Problem, Schedule } from '../model/problem.ts';
 import type { PlanRequest } from '../model/read-question.ts';
+import { byName, countReplicas } from '../model/replicas/placement.ts';
+import { type Node, type Workload, workloadKey } from '../model/snapshot.ts';
 
 /**
  * A rule that can be lifted (removed) for one subject at a time, such as one node or workload. Lifting edits
@@ -58,20 +60,23 @@ export interface Obstacle {
   readonly subject: string;
 }
 
+/** The running workloads that match, as sorted subjects. */
+export function keysWhere({ snapshot }: PlanRequest, matches: (workload: Workload) => boolean): string[] {
+  return snapshot.workloads
+    .filter((workload) => countReplicas(workload) > 0 && matches(workload))
+    .map(workloadKey)
+    .sort(byName);
+}
+
 /** The request with each node changed. */
-export function withNodes(
-  { snapshot, options }: PlanRequest,
-  change: (node: PlanRequest['snapshot']['nodes'][number]) => PlanRequest['snapshot']['nodes'][number],
-): PlanRequest {
+export function withNodes({ snapshot, options }: PlanRequest, change: (node: Node) => Node): PlanRequest {
   return { snapshot: { ...snapshot, nodes: snapshot.nodes.map(change) }, options };
 }
 
 /** The request with each workload changed. */
 export function withWorkloads(
   { snapshot, options }: PlanRequest,
-  change: (
-    workload: PlanRequest['snapshot']['workloads'][number],
-  ) => PlanRequest['snapshot']['workloads'][number],
+  change: (workload: Workload) => Workload,
 ): PlanRequest {
   return { snapshot: { ...snapshot, workloads: snapshot.workloads.map(change) }, options };
 }

@@ -2,6 +2,7 @@ import { type DrawnWorkload, drawWorkload } from '../../../src/workloads/draw-wo
 import { INSTANCE_TYPE_NAMES } from '../../../src/workloads/instance-types.ts';
 import type { ApplicationsRequest, PlantedRequest } from '../../../src/workloads/request.ts';
 import { readFlags, UsageError } from '../../terminal/flags.ts';
+import { flagName } from '../../terminal/question-arguments.ts';
 import { type Command, print } from '../command.ts';
 
 export const WORKLOAD_HELP = `kubectl restow workload [options]
@@ -87,13 +88,9 @@ function json(text: string): unknown {
   }
 }
 
-function flagOf(field: string): string {
-  return field.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-}
-
 const FLAGS: Command['flags'] = {
   ...Object.fromEntries(
-    ['kind', ...Object.keys(READERS)].map((field) => [flagOf(field), { type: 'string' }]),
+    ['kind', ...Object.keys(READERS)].map((field) => [flagName(field), { type: 'string' }]),
   ),
   help: { type: 'boolean' },
 };
@@ -106,7 +103,7 @@ export function readRequest(argv: readonly string[]): Record<string, unknown> | 
   if (positionals.length > 0) throw new UsageError(`unexpected argument ${positionals[0]}`);
   const request: Record<string, unknown> = { kind: values['kind'] ?? 'applications' };
   for (const [field, read] of fields) {
-    const text = values[flagOf(field)];
+    const text = values[flagName(field)];
     if (typeof text === 'string') request[field] = read(text);
   }
   return request;

@@ -1,4 +1,5 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { isRecord } from '../../input/record.ts';
 import { snapshotDigest } from '../../model/canonical.ts';
 import { MAX_VIOLATIONS } from '../../model/check/answer.ts';
 import { Options } from '../../model/options.ts';
@@ -97,11 +98,7 @@ export function checks(app: OpenAPIHono<AppEnv>, { maxBodyBytes }: Pick<Service,
 
 /** A request without options uses those that its plan echoes. */
 function withEchoedOptions(body: unknown): unknown {
-  if (!isObject(body) || body['options'] !== undefined || !isObject(body['plan'])) return body;
+  if (!isRecord(body) || body['options'] !== undefined || !isRecord(body['plan'])) return body;
   const echoed = Options.safeParse(body['plan']['options']);
   return echoed.success ? { ...body, options: echoed.data } : body;
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -3,6 +3,7 @@ import type { Node, PersistentVolume, Pod } from 'kubernetes-types/core/v1';
 import type { StorageClass } from 'kubernetes-types/storage/v1';
 import type { JsonRecord } from '../../input/record.ts';
 import { LIMITS } from '../../model/limits.ts';
+import { poolNameOf } from '../../model/options/openable.ts';
 import { parseQuantity } from '../../model/quantity.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
@@ -203,7 +204,7 @@ function fairShare(sorted: readonly Offer[]): Offer[] {
 }
 
 function withUniqueNames(offers: readonly Offer[], { nodes }: Snapshot): Offer[] {
-  const taken = new Set(nodes.map(({ name }) => name.replace(/-new-\d+$/, '')));
+  const taken = new Set(nodes.map(({ name }) => poolNameOf(name)));
   return offers.map(({ pool, template, capacity }) => {
     let { name } = pool;
     for (let n = 2; taken.has(name); n++) name = `${pool.name}-${n}`;

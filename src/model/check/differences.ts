@@ -1,6 +1,7 @@
 import { pointer } from '../input-error.ts';
 import { parseQuantity } from '../quantity.ts';
 import { parseAmount } from '../score.ts';
+import { isRecord, own } from '../values/records.ts';
 
 /** A claimed figure that differs from the recomputed one. */
 export interface Difference {
@@ -59,15 +60,6 @@ function sameLeaf(claimed: unknown, expected: unknown, key: string | number | un
   const read = AMOUNTS.has(key) ? parseAmount : QUANTITIES.has(key) ? parseQuantity : () => null;
   const amount = read(claimed);
   return amount !== null && amount === read(expected);
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** A record's own field: node names may be words such as `constructor`. */
-function own(record: Record<string, unknown>, key: string): unknown {
-  return Object.hasOwn(record, key) ? record[key] : undefined;
 }
 
 /** Longest piece of a claim that a message repeats. */

@@ -1,3 +1,4 @@
+import { maxBigint } from '../decimal.ts';
 import { peakedResources, peakOf } from '../replicas/peaks.ts';
 import { replicasOf } from '../replicas/replicas.ts';
 import type { Node, Snapshot, Workload } from '../snapshot.ts';
@@ -48,7 +49,7 @@ function copiesOf(workload: Workload, resources: readonly string[]) {
   const hosts = new Map<string, string>();
   for (const { name, node, variant = {} } of replicasOf(workload)) {
     const peaks = resources.map((resource) => peakOf(workload, variant, resource));
-    for (const [resource, peak] of peaks.entries()) highest[resource] = most(highest[resource], peak);
+    for (const [resource, peak] of peaks.entries()) highest[resource] = maxBigint(highest[resource], peak);
     running.set(name, countedOf(variant.requests ?? workload.requests, peaks, resources));
     hosts.set(name, node);
   }
@@ -62,10 +63,6 @@ function countedOf(
 ): Requests {
   const requested = amounts(requests);
   return resources
-    .map((name, resource) => ({ resource, units: most(requested.get(name) ?? 0n, peaks[resource]) }))
+    .map((name, resource) => ({ resource, units: maxBigint(requested.get(name) ?? 0n, peaks[resource]) }))
     .filter(({ units }) => units > 0n);
-}
-
-function most(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
 }

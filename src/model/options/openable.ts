@@ -13,6 +13,11 @@ export function openedName(pool: string, index: number): string {
   return `${pool}-new-${index}`;
 }
 
+/** The inverse of `openedName`: `m5.large` for `m5.large-new-1`. Any other name stays as it is. */
+export function poolNameOf(node: string): string {
+  return node.replace(/-new-\d+$/, '');
+}
+
 /** The pool and number of a new node; undefined for any other name. */
 export function openedIn(
   pools: readonly OpenablePool[],

@@ -1,6 +1,8 @@
 /** What a report says about added manifests. */
+
 import type { WhatIfFacts } from '../../model/cluster-facts.ts';
 import { maxBigint, minBigint, money } from '../../model/decimal.ts';
+import { poolNameOf } from '../../model/options/openable.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import type { Node } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
@@ -15,7 +17,7 @@ type Size = WhatIfFacts['workloads'][number]['before'];
 export function withManifests(room: Room, { request: { snapshot }, plan }: Solved): Room {
   const { whatIf } = snapshot.alternatives ?? {};
   if (!whatIf) return room;
-  const opened = new Set(plan.opened?.map(({ node }) => node.replace(/-new-\d+$/, '')));
+  const opened = new Set(plan.opened?.map(({ node }) => poolNameOf(node)));
   const bought = (plan.options.openable ?? []).filter(({ name }) => opened.has(name));
   const costOf = (size: Size): string | undefined =>
     monthlyCost(size, snapshot.nodes) ?? monthlyCost(size, bought);

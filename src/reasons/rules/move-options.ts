@@ -2,10 +2,9 @@
 import { forbiddenRestarts } from '../../model/options/restarts.ts';
 import { resolveExclusion } from '../../model/options/taking-part.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
-import { byName, countMovable, countReplicas } from '../../model/replicas/placement.ts';
-import { workloadKey } from '../../model/snapshot.ts';
+import { byName, countMovable } from '../../model/replicas/placement.ts';
 import { counted } from '../../model/values/counted.ts';
-import type { LiftRule } from '../lift-rule.ts';
+import { keysWhere, type LiftRule } from '../lift-rule.ts';
 
 /** Lifting includes the node or workload. */
 export const excluded: LiftRule = {
@@ -26,12 +25,8 @@ export const excluded: LiftRule = {
 };
 
 /** Workloads that move by recreate, when no downtime is allowed. */
-export function keptUp({ snapshot, options }: PlanRequest): string[] {
-  return snapshot.workloads
-    .filter(forbiddenRestarts(snapshot, options))
-    .filter((workload) => countReplicas(workload) > 0)
-    .map(workloadKey)
-    .sort(byName);
+export function keptUp(request: PlanRequest): string[] {
+  return keysWhere(request, forbiddenRestarts(request.snapshot, request.options));
 }
 
 /**

@@ -1,17 +1,7 @@
-/** Lifting the rules between replicas, and those about spot nodes. */
-import type { PlanRequest } from '../../model/read-question.ts';
-import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
-import { type LiftRule, withWorkloads } from '../lift-rule.ts';
+import { keysWhere, type LiftRule, withWorkloads } from '../lift-rule.ts';
 
 const TERMS = 'requiredDuringSchedulingIgnoredDuringExecution';
-
-function keysWhere({ snapshot }: PlanRequest, matches: (workload: Workload) => boolean): string[] {
-  return snapshot.workloads
-    .filter((workload) => countReplicas(workload) > 0 && matches(workload))
-    .map(workloadKey)
-    .sort(byName);
-}
 
 /** Lifting removes the workload's required pod affinity or anti-affinity. */
 function podTerms(rule: string, kind: 'podAffinity' | 'podAntiAffinity', message: string): LiftRule {

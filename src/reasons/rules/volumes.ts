@@ -1,20 +1,17 @@
 /** Lifting the rules about volumes. */
 import type { PlanRequest } from '../../model/read-question.ts';
-import { byName, countReplicas } from '../../model/replicas/placement.ts';
+import { byName } from '../../model/replicas/placement.ts';
 import { isShared, type Volume } from '../../model/scheduling/volumes.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
-import { type LiftRule, withWorkloads } from '../lift-rule.ts';
+import { keysWhere, type LiftRule, withWorkloads } from '../lift-rule.ts';
 
 function volumesOf({ volumes = [], replicas }: Workload): Volume[] {
   const own = Array.isArray(replicas) ? replicas.flatMap((replica) => replica.volumes ?? []) : [];
   return [...volumes, ...own];
 }
 
-function keysWhere({ snapshot }: PlanRequest, has: (volume: Volume) => boolean): string[] {
-  return snapshot.workloads
-    .filter((workload) => countReplicas(workload) > 0 && volumesOf(workload).some(has))
-    .map(workloadKey)
-    .sort(byName);
+function keysWithVolume(request: PlanRequest, has: (volume: Volume) => boolean): string[] {
+  return keysWhere(request, (workload) => volumesOf(workload).some(has));
 }
 
 /** The request with every volume of these workloads changed. */
@@ -41,7 +38,7 @@ function withVolumes(
 /** Lifting makes the workload's volumes reachable from every node. */
 export const volumeNodeAffinity: LiftRule = {
   rule: 'volume-node-affinity',
-  subjects: (request) => keysWhere(request, ({ nodeAffinity }) => nodeAffinity !== undefined),
+  subjects: (request) => keysWithVolume(request, ({ nodeAffinity }) => nodeAffinity !== undefined),
   lift: (request, subjects) => withVolumes(request, subjects, ({ nodeAffinity: _, ...volume }) => volume),
   words: (_, subject) => `${subject} has a volume that only some nodes can access`,
 };
@@ -49,7 +46,7 @@ export const volumeNodeAffinity: LiftRule = {
 /** Lifting lets several nodes mount the workload's volumes at once. */
 export const volumeRestrictions: LiftRule = {
   rule: 'volume-restrictions',
-  subjects: (request) => keysWhere(request, (volume) => !isShared(volume)),
+  subjects: (request) => keysWithVolume(request, (volume) => !isShared(volume)),
   lift: (request, subjects) =>
     withVolumes(request, subjects, (volume) => ({ ...volume, accessModes: ['ReadWriteMany'] })),
   words(request, subject) {
