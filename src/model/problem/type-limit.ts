@@ -1,6 +1,6 @@
 import { openedIn } from '../options/openable.ts';
 import { newTypesOf } from '../options/types-per-group.ts';
-import type { ResolvedOptions } from '../options.ts';
+import type { Options } from '../options.ts';
 import type { Node } from '../snapshot.ts';
 
 /** Rule types-per-group. Strategies ignore it: `src/solver/type-limit` closes nodes until they keep it. */
@@ -12,7 +12,7 @@ export interface TypeLimit {
 
 export function typeLimitOf(
   nodes: readonly Node[],
-  { typesPerGroup: most, openable = [] }: Pick<ResolvedOptions, 'typesPerGroup' | 'openable'>,
+  { typesPerGroup: most, openable = [] }: Pick<Options, 'typesPerGroup' | 'openable'>,
 ): TypeLimit | undefined {
   if (most === undefined) return undefined;
   const [poolOf, types] = [openedIn(openable), newTypesOf(nodes, openable)];

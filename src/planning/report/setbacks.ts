@@ -21,7 +21,7 @@ export function setbackWarnings(snapshot: Snapshot, plan: Plan): ReportWarning[]
     preferences.length > 0 && {
       code: 'spread-lost',
       subject,
-      workloads: preferences,
+      workloads: [...preferences],
       message: `The plan gives up a soft spread or a preferred pod affinity term of ${subject}. To pay for keeping them, use ${price}.`,
     },
     after > Math.max(before, HIGH_LIMITS) && {
