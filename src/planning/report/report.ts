@@ -122,6 +122,7 @@ export function reportOn(
   ];
   const resilience = resilienceReport({ request, plan }, unreserved);
   const room = plan.options.makeRoom ? { room: withManifests(roomOf(plan), { request, plan }) } : {};
+  const groups = groupChangesOf(plan, snapshot);
   const isTight = isPackedBlindly(snapshot, cluster);
   const others = { ...(more && { moreMoves: more }), ...(mix && { freeMix: mix }) };
   const saving = {
@@ -148,11 +149,11 @@ export function reportOn(
     blockers: blockersOf(snapshot, plan),
     next: nextOf({ plan, steps, warnings, ...room }, snapshot),
     nodesToRemove: nodesToRemove(plan),
-    ...groupChangesOf(plan, snapshot),
+    ...groups,
     facts: factsOf(plan, resilience, others, gpuText(cluster)),
     caveats: [...caveatsOf(plan, unpriced, warnings), ...(isTight ? [TIGHT_PACKING] : [])],
     warnings,
-    risks: risksOf({ request, plan }, { warnings, resilience, isTight }),
+    risks: risksOf({ request, plan }, { warnings, resilience, ...groups, isTight }),
     plan,
     nodes,
     calls: (snapshot.calls ?? []).map(({ from, to, stress, maxLatencyMicroseconds }) => ({

@@ -11,7 +11,7 @@ import type { Solved } from '../solve-request.ts';
 import { byProtection, isProtectionWarning, movedUnprotected, ofMoved } from '../unprotected.ts';
 import { CHANGE, WHAT_IF } from '../what-if.ts';
 import { TIGHT_PACKING } from './advice.ts';
-import type { Effects, Report, ReportWarning, Risk, StepId } from './format.ts';
+import type { Effects, GroupChange, Report, ReportWarning, Risk, StepId } from './format.ts';
 import { failingText } from './resilience.ts';
 import { STEPS, wipingMoves } from './step-rules.ts';
 import { isLikelyMistake, sameWarnings, someOf } from './wording.ts';
@@ -95,7 +95,12 @@ function entriesOf(warnings: readonly ReportWarning[]): Entry[] {
 /** The worst first. A warning of a kind that is not listed here counts as a doubt about the input. */
 export function risksOf(
   solved: Solved,
-  { warnings, resilience, isTight }: Pick<Report, 'warnings' | 'resilience'> & { isTight: boolean },
+  {
+    warnings,
+    resilience,
+    groupChanges,
+    isTight,
+  }: Pick<Report, 'warnings' | 'resilience' | 'groupChanges'> & { isTight: boolean },
 ): Risk[] {
   const { plan } = solved;
   const { snapshot } = solved.request;
@@ -127,7 +132,7 @@ export function risksOf(
       ],
       ...entriesOf(relevant.filter(({ code }) => code === WHAT_IF)),
     ]),
-    ...from('plan', harms(solved)),
+    ...from('plan', [lowerMinimums(groupChanges), ...harms(solved)]),
     ...from('input', [
       ...entriesOf(mistakes),
       [
@@ -156,6 +161,17 @@ export function risksOf(
       }),
     ]),
     ...from('input', entriesOf(relevant.filter((one) => !isGrave(one) && !isSetback(one)))),
+  ];
+}
+
+/** A new group does not count toward an old one's minimum, so `apply` refuses the plan until that is lowered. */
+function lowerMinimums(changes: readonly GroupChange[] = []): Entry {
+  const lowered = changes.flatMap(({ group = 'its nodes', minimum }) =>
+    minimum === undefined ? [] : `${group} to ${minimum}`,
+  );
+  return [
+    'lower-minimum',
+    lowered.length > 0 && `First lower the minimum size of ${someOf([...new Set(lowered)], 3 * NAMES)}.`,
   ];
 }
 

@@ -175,7 +175,7 @@ test("a new group does not count toward the old one's minimum, and has its label
   const dump = file(
     list({ ...large, spec: { ...(large['spec'] as object), taints } }, deployment('web', ['n1'], { spec })),
   );
-  const { groupChanges = [] } = await report(
+  const { groupChanges = [], risks } = await report(
     dump,
     '--catalog',
     '--pool',
@@ -188,4 +188,5 @@ test("a new group does not count toward the old one's minimum, and has its label
     { action: 'resize', minimum: 0 },
   ]);
   expect(groupChangeText(groupChanges[1])).toContain('from 1 to 0, after lowering its minimum to 0');
+  expect(risks?.[0].message).toBe('First lower the minimum size of shop to 0.');
 });
