@@ -242,6 +242,23 @@ export const MUTATIONS: Record<string, Mutation> = {
       ])();
     },
   },
+  'open a second new type': {
+    sides: 'breaks',
+    apply: (_, { options }, snapshot) => {
+      const pools = options.openable?.filter(({ capacityType }) => capacityType !== 'spot') ?? [];
+      const moves = listReplicas(snapshot)
+        .slice(0, pools.length)
+        .map(({ workload, name, origin, mode }, i) => ({
+          workload,
+          replica: name,
+          from: origin,
+          to: `${pools[i].name}-new-1`,
+          mode,
+        }));
+      if (moves.length <= (options.typesPerGroup ?? moves.length)) return undefined;
+      return { options, plan: { slots: [{ moves }] } };
+    },
+  },
   'judge latency at another time': {
     sides: 'both',
     apply: (draw, { options, plan }) =>
