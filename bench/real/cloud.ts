@@ -44,10 +44,13 @@ export class Cloud {
       if (state === 'gone' && isCordoned) this.removed += price;
       if (before) return;
       if (annotations?.[SHIELDED]) this.added += price;
-      // Cluster Autoscaler's kwok provider gives every node its template's hostname.
-      const joined = { metadata: { labels: { [ALIVE]: 'true', 'kubernetes.io/hostname': name } } };
-      // The node or the whole cluster may be gone by then.
-      setTimeout(() => api.patch(`/api/v1/nodes/${name}`, joined).catch(() => undefined), LAUNCH_MS / speed);
+      // Cluster Autoscaler's kwok provider repeats its template's hostname. Karpenter's names can be too long for a label.
+      const hostname = !labels?.['karpenter.sh/nodepool'] && { 'kubernetes.io/hostname': name };
+      const join = () =>
+        api
+          .patch(`/api/v1/nodes/${name}`, { metadata: { labels: { [ALIVE]: 'true', ...hostname } } })
+          .catch((error: Error) => say(`node ${name} cannot join: ${error.message}`));
+      setTimeout(join, LAUNCH_MS / speed);
     });
   }
 }
