@@ -138,12 +138,16 @@ function withinSaving({ request, nodes, saving }: Found, proven: bigint): string
     request.snapshot.nodes.map(({ name, pricePerHour = 0 }) => [name, money(pricePerHour)]),
   );
   let excess = saving - proven;
-  return nodes.filter((name) => {
-    const price = prices.get(name) ?? 0n;
-    if (price === 0n || price > excess) return true;
-    excess -= price;
-    return false;
-  });
+  // Occupied nodes are dropped first, because an empty one goes without a move.
+  const occupied = occupiedNodes(request.snapshot);
+  return nodes
+    .toSorted((a, b) => Number(occupied.has(b)) - Number(occupied.has(a)))
+    .filter((name) => {
+      const price = prices.get(name) ?? 0n;
+      if (price === 0n || price > excess) return true;
+      excess -= price;
+      return false;
+    });
 }
 
 /** An ending workload needs room too, because another usually follows it. */

@@ -46,6 +46,13 @@ test('a dip does not take a second node along with one that has been surplus', a
   expect((await cycle(cluster(2), { surplus }, 10)).emptied).toEqual(['a']);
 });
 
+test('of two nodes, the empty one goes first', async () => {
+  const surplus = { nodes: ['a'], saving: '4', since: 0, isRenewed: true as const };
+  const snapshot = cluster(1, { two: 'b' });
+  snapshot.nodes[0].pricePerHour = '4';
+  expect(await cycle(snapshot, { surplus }, 10)).toMatchObject({ surplus: { nodes: ['a'] }, emptied: [] });
+});
+
 test('a node that was needed in between starts over', async () => {
   const first = await cycle(cluster(2), {}, 0);
   const busy = await cycle(cluster(0), first, 5);
