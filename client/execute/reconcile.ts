@@ -36,6 +36,8 @@ export class Reconciler {
   /** Facts learned from dry runs and failed batches. See `contested` and `refused` in `Capabilities`. */
   readonly contested: Set<string | undefined>;
   readonly refused: Map<string, string>;
+  /** The batches that this client has undone. */
+  undone = 0;
   readonly #context: RunContext;
   #services: Services | undefined;
   #waitedMs = 0;
@@ -64,12 +66,18 @@ export class Reconciler {
     const state = read(collected, runSpec.prices, 'the cluster');
     this.#services ??= await listServices(kube);
     const repaired = await repair(
-      repairInputOf(state, runSpec, progress, {
-        ungated,
-        services: this.#services,
-        contested: this.contested,
-        refused: this.refused,
-      }),
+      repairInputOf(
+        state,
+        runSpec,
+        progress,
+        {
+          ungated,
+          services: this.#services,
+          contested: this.contested,
+          refused: this.refused,
+        },
+        this.undone,
+      ),
     );
     await lease.hold();
     if (approval.isStrict && repaired.drift.length > 0)

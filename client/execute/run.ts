@@ -161,6 +161,7 @@ export class Run {
     else if (conflict instanceof Irreplaceable)
       this.#reconciler.refused.set(conflict.controller, conflict.message);
     else if (++this.#conflicts >= MAX_CONFLICTS) return false;
+    this.#reconciler.undone++;
     say(
       `Undid the moves in progress: ${conflict.message}${conflict instanceof Overruled ? '. Switching to adoption' : ''}`,
     );

@@ -49,11 +49,13 @@ export interface RepairInput {
 /** Pin reasons that end without intervention. */
 const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not-ready']);
 
+/** @param undone batches that were undone, each of which uses up a slot */
 export function repairInputOf(
   state: ClusterState,
   runSpec: RunSpec,
   { slot, moved = 0, opened = {} }: Pick<Progress, 'slot' | 'moved' | 'opened'>,
   capabilities: Capabilities,
+  undone = 0,
 ): RepairInput {
   const { slots, deferred = [], options, network = {}, sourceNodes = [] } = runSpec;
   const approval = approvalOf(runSpec);
@@ -123,7 +125,7 @@ export function repairInputOf(
     pinned,
     isSettling,
     movesLeft: Math.max(0, approval.maxMoves - finished.length),
-    ...(approval.maxSlots !== undefined && { slotsLeft: Math.max(0, approval.maxSlots - slot) }),
+    ...(approval.maxSlots !== undefined && { slotsLeft: Math.max(0, approval.maxSlots - slot - undone) }),
   };
 }
 

@@ -24,14 +24,14 @@ const plan = await embedded.plan({
   options: { allowRecreate: true, workLimit: 200_000 },
 });
 
-async function repaired(objects: Json[], changed: Partial<Approval> = {}, options?: Options) {
+async function repaired(objects: Json[], changed: Partial<Approval> = {}, options?: Options, undone = 0) {
   const seen = cluster(objects);
   const runSpec = {
     ...runSpecOf(plan, seen.snapshot, {}),
     ...(options && { options }),
     approval: { ...approve(plan, seen.snapshot), ...changed },
   };
-  const result = await repair(repairInputOf(seen, runSpec, { slot: 0 }, { ungated: undefined }));
+  const result = await repair(repairInputOf(seen, runSpec, { slot: 0 }, { ungated: undefined }, undone));
   return {
     ...result,
     moves: movesOf(result.slots)
@@ -63,6 +63,16 @@ test('a newcomer moves too', async () => {
 test('a repair that may add no slot plans the rest anew', async () => {
   const { moves, slots } = await repaired([...WEB, ...deployment('new', ['a'])], { maxSlots: 1 });
   expect([moves.length, slots.length]).toEqual([3, 1]);
+});
+
+test('an undone batch uses up a slot', async () => {
+  const { moves, skipped } = await repaired(
+    [...WEB, ...deployment('new', ['a'])],
+    { maxSlots: 1 },
+    undefined,
+    1,
+  );
+  expect([moves, skipped.get('a')?.why]).toEqual([[], expect.stringContaining('0 slots left')]);
 });
 
 test('other pods make room when the free capacity is fragmented', async () => {
