@@ -2,6 +2,7 @@
  * Job steps and cleanup on pg-boss. A job has at most one message, queued or active, and the replica that runs it
  * sends heartbeats. So a step of any length runs once. The store still knows what is due, and messages are hints.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Job, PgBoss } from 'pg-boss';
 import { delaySeconds } from '../../src/jobs/backoff.ts';
 import { runStep } from '../../src/jobs/run-step.ts';
@@ -21,6 +22,9 @@ interface Message extends StepMessage {
 }
 
 const MAX_DISPATCHED = 100;
+const POLL_S = 1;
+/** The delay of a message that a replica of another solver version has declined. */
+const DECLINED_S = 0.5;
 /** Small jobs have their own queue, so that they never wait for the long step of a large one. */
 const [SMALL, LARGE, CLEANUP] = ['small-steps', 'large-steps', 'cleanup'];
 
@@ -49,9 +53,8 @@ export function postgresScheduler(url: string, parts: SchedulerParts, takeoverMs
     if (!job || job.wakeAt === null) return undefined;
     const { declinedAt = runner.now(), takeovers = 0, ...rest } = message;
     const restarts = job.step > 0 && job.solverVersion !== runner.solverVersion;
-    // The random delay keeps one replica from always polling first.
     if (restarts && runner.now() - declinedAt < takeoverMs * 2 ** takeovers)
-      return [{ ...message, declinedAt }, 0.5 + Math.random()];
+      return [{ ...message, declinedAt }, DECLINED_S];
     // Nobody else holds the message, so whoever holds the lease is dead.
     if (job.leaseUntil > 0) await recoverJob(runner.db, message);
     const step = { ...rest, step: job.step };
@@ -69,6 +72,9 @@ export function postgresScheduler(url: string, parts: SchedulerParts, takeoverMs
     // The next message would be a duplicate while this one is active.
     await boss.complete(held.name, held);
     if (next) await send(held.name, ...next);
+    // A worker that declined sits out its next poll, or it could always come just before the replica that is wanted.
+    if (next?.[0].declinedAt !== undefined)
+      await sleep(1000 * (POLL_S + DECLINED_S + Math.random()), undefined, { ref: false });
   }
 
   return {
@@ -89,7 +95,7 @@ export function postgresScheduler(url: string, parts: SchedulerParts, takeoverMs
           retryDelay: 1,
         });
         const ids = Array.from({ length: concurrency }, () =>
-          boss.work(queue, { pollingIntervalSeconds: 1 }, handle),
+          boss.work(queue, { pollingIntervalSeconds: POLL_S }, handle),
         );
         workers.set(queue, await Promise.all(ids));
       }
