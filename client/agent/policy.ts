@@ -49,7 +49,8 @@ export function objections(
     ...(largest > (movesPerSlot ?? Number.POSITIVE_INFINITY)
       ? [`a slot moves ${largest} replicas, over the limit of ${movesPerSlot} (policy.movesPerSlot)`]
       : []),
-    ...(total > (movesPerDay ?? Number.POSITIVE_INFINITY)
+    // The default limit falls with the replicas, and may then be below the day's moves. Empty nodes may still go.
+    ...(slots.length > 0 && total > (movesPerDay ?? Number.POSITIVE_INFINITY)
       ? [`${total} replicas would move within a day, over the limit of ${movesPerDay} (policy.movesPerDay)`]
       : []),
   ];

@@ -14,6 +14,10 @@ describe('policy violations', () => {
     expect(objections({ namespaces: ['*'], allowRecreate: true }, slots, 1e6)).toEqual([]);
   });
 
+  test('a plan without moves has none, even past the limit of the day', () => {
+    expect(objections({ namespaces: ['*'], movesPerDay: 4 }, [], 5)).toEqual([]);
+  });
+
   test('every exceeded limit is named', () => {
     const policy = { namespaces: ['other'], movesPerSlot: 1, movesPerDay: 4 };
     expect(objections(policy, slots, 2)).toEqual([
