@@ -24,6 +24,7 @@ interface Memo {
  * divided by the nodes, less `fewer`, and at most `most`.
  */
 const SHUFFLES = { most: 20, runs: 800, fewer: 4 };
+const FIRST_ORDERS = 2;
 
 const memos = new WeakMap<Reserve, Memo>();
 
@@ -90,6 +91,19 @@ export function failureOf(simulation: Simulation, scenario: Scenario): Failure |
   return undefined;
 }
 
+/** A scenario that fails, if any does. Most failures show in the first orders, so all scenarios get those first. */
+export function someFailing(simulation: Simulation, scenarios: readonly Scenario[]): Scenario | undefined {
+  const failsIn = (scenario: Scenario, from: number, to?: number): boolean => {
+    const orders = requiredOrders(simulation.problem, scenario);
+    if (orders.length === 0) return from === 0 && failureOf(simulation, scenario) !== undefined;
+    return orders.slice(from, to).some((order) => simulation.pendingSize(scenario, order) > 0);
+  };
+  return (
+    scenarios.find((scenario) => failsIn(scenario, 0, FIRST_ORDERS)) ??
+    scenarios.find((scenario) => scenario.pods.length > 1 && failsIn(scenario, FIRST_ORDERS))
+  );
+}
+
 /** A run that binds every pod, if there is one. */
 export function successfulRun(simulation: Simulation, scenario: Scenario): Run | undefined {
   for (const order of [
@@ -111,7 +125,7 @@ export function keepsReserve(
 ): boolean {
   if (rows.length === 0 && isUnchanged(problem, spare)) return true;
   const simulation = new Simulation(problem, rows, spare);
-  return simulation.scenarios().every((scenario) => !failureOf(simulation, scenario));
+  return !someFailing(simulation, simulation.scenarios());
 }
 
 /** Whether a plan without moves that keeps these nodes leaves the cluster as it is, which the rule always allows. */

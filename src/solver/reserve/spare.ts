@@ -3,7 +3,7 @@ import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { Schedule } from '../../model/problem.ts';
 import { NodeBill } from '../bill/node-bill.ts';
 import { rowsOf } from '../schedule.ts';
-import { failureOf, isUnchanged } from './acceptance.ts';
+import { failureOf, isUnchanged, someFailing } from './acceptance.ts';
 import { podsOf, type ReservedProblem, type Scenario } from './scenarios.ts';
 import { Simulation } from './simulation.ts';
 
@@ -24,19 +24,25 @@ const MOST_KINDS = 36;
 const SHRINKING = { tests: 8, least: 5000 };
 /** Sets of one node per zone from which the growth starts again, each below a share of the best price. */
 const RESTARTS = { most: 2, priceShare: 0.85 };
+/** Schedules whose copies are recognized. A stored state holds copies, and a second search has the same first plan. */
+const RECENT = 8;
 
 const openable = new WeakMap<ReservedProblem, ReadonlySet<number>>();
-const verdicts = new WeakMap<Reserve, WeakMap<Schedule, Verdict>>();
+const verdicts = new WeakMap<Reserve, { known: WeakMap<Schedule, Verdict>; recent: Schedule[] }>();
 
 export function verdictOn(problem: ReservedProblem, schedule: Schedule): Verdict {
-  const known = verdicts.get(problem.reserve) ?? new WeakMap<Schedule, Verdict>();
-  verdicts.set(problem.reserve, known);
-  if (!known.has(schedule)) {
+  const memo = verdicts.get(problem.reserve) ?? { known: new WeakMap<Schedule, Verdict>(), recent: [] };
+  verdicts.set(problem.reserve, memo);
+  const isCopy = (other: Schedule): boolean =>
+    other.length === schedule.length && other.every((value, at) => value === schedule[at]);
+  let verdict = memo.known.get(schedule) ?? memo.known.get(memo.recent.find(isCopy) ?? schedule);
+  if (!verdict) {
     const search = new SpareSearch(problem, schedule, (node) => problem.reserve.spareable[node] === 1);
-    const spare = search.cheapest()?.sort((a, b) => a - b);
-    known.set(schedule, { spare, work: search.work });
+    verdict = { spare: search.cheapest()?.sort((a, b) => a - b), work: search.work };
+    memo.recent = [schedule, ...memo.recent].slice(0, RECENT);
   }
-  return known.get(schedule) as Verdict;
+  memo.known.set(schedule, verdict);
+  return verdict;
 }
 
 /** The cheapest spares if the pods of a scenario may be bound in any way. Too many candidates are taken to be free. */
@@ -150,8 +156,9 @@ class SpareSearch {
       const before = this.#pendingSize(failing, spare);
       let [best, most] = [-1, 0];
       for (const node of this.#oneOfEachKind(spare, failing)) {
-        if (this.#priceOf([...spare, node]) >= limit) continue;
-        const gain = (before - this.#pendingSize(failing, [...spare, node])) / (this.#priceOf([node]) + 1);
+        const price = this.#priceOf([node]) + 1;
+        if (before / price <= most || this.#priceOf([...spare, node]) >= limit) continue;
+        const gain = (before - this.#pendingSize(failing, [...spare, node])) / price;
         if (gain > most) [best, most] = [node, gain];
       }
       if (best < 0) return undefined;
@@ -196,12 +203,11 @@ class SpareSearch {
   #failing(spare: readonly number[], from = 0, to = this.#tested): Scenario | undefined {
     if (this.#isEmptyPlan && isUnchanged(this.#problem, spare)) return undefined;
     this.#simulation.setSpare(spare);
-    const at = this.#scenarios.findIndex(
-      (scenario, i) => i >= from && i < to && failureOf(this.#simulation, scenario),
-    );
+    const failing = someFailing(this.#simulation, this.#scenarios.slice(from, to));
+    const at = failing ? this.#scenarios.indexOf(failing) : -1;
     this.work += this.#simulation.takeWork();
     if (at > 0) this.#scenarios.unshift(...this.#scenarios.splice(at, 1));
-    return at < 0 ? undefined : this.#scenarios[0];
+    return failing;
   }
 
   #pendingSize(scenario: Scenario, spare: readonly number[]): number {
