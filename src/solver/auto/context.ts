@@ -89,6 +89,8 @@ export type Stage = Generator<number, StageEnd, void> | AsyncGenerator<number, S
 
 export interface PipelinePhase {
   readonly name: string;
+  /** Whether its purpose is the bound. */
+  readonly isBounding?: true;
   /** The share of the budget that it may use (`effort.ts`); 0 skips it. Asked before each of its stages. */
   share(context: Context, state: State): number;
   /** A smaller gap counts as this one. */

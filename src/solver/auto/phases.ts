@@ -31,15 +31,15 @@ export const PHASES: readonly PipelinePhase[] = [
   { name: 'relax', share: SHARES.relax, stage: relaxStage },
   { name: 'pack', share: SHARES.firstPack, stage: packStage },
   // Bound.
-  { name: 'pools', share: SHARES.pools, stage: poolBoundStage },
+  { name: 'pools', share: SHARES.pools, stage: poolBoundStage, isBounding: true },
   bound(3, SHARES.secondBound),
-  { name: 'regions', share: SHARES.regions, stage: regionBoundStage },
+  { name: 'regions', share: SHARES.regions, stage: regionBoundStage, isBounding: true },
   // Improve.
   { name: 'pack', share: SHARES.pack, stage: packStage },
   { name: 'swap', share: SHARES.swap, stage: swapStage },
   { name: 'search', share: SHARES.search, stage: searchStage },
   // Prove, or else make sure that new nodes have done no harm.
-  { name: 'enumerate', share: SHARES.enumerate, stage: enumerateStage },
+  { name: 'enumerate', share: SHARES.enumerate, stage: enumerateStage, isBounding: true },
   prove(SHARES.proof),
   { name: 'floor', share: SHARES.floor, stage: floorStage },
   // Use up a work limit that the user has set.
@@ -57,6 +57,7 @@ function constructStage(context: Context, state: State): Stage {
 function bound(effort: number, share: PipelinePhase['share']): PipelinePhase {
   return {
     name: 'bound',
+    isBounding: true,
     share,
     *stage(context, state) {
       const { problem } = context;
@@ -92,6 +93,7 @@ function searchStage(context: Context, state: State): Stage {
 function prove(share: PipelinePhase['share']): PipelinePhase {
   return {
     name: 'prove',
+    isBounding: true,
     leastGap: PROOF_WORTH,
     share(context, state) {
       const wanted = state.isProverDone || context.problem.unlisted ? 0 : share(context, state);

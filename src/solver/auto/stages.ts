@@ -4,6 +4,7 @@ import type { Problem } from '../../model/problem.ts';
 import { isProved, levelsOf } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
 import { complete, Meter } from '../task.ts';
+import { keepsLimit } from '../type-limit/choose.ts';
 import type { Context, StageEnd } from './context.ts';
 import { afterStage, isWorthMore } from './effort.ts';
 import { greedyPlan } from './greedy.ts';
@@ -60,8 +61,11 @@ function skipUnwanted(context: Context, state: State): boolean {
   const { problem, phases } = context;
   const gap = gapOf(problem, state);
   if (isKeptGoodEnough(context, state)) return false;
+  // Such a plan only suggests the types for the next search (`type-limit`), which also takes over the bound.
+  const hasTooManyTypes = !keepsLimit(problem.typeLimit, state.best);
   for (; state.phase < phases.length; endPhase(state)) {
-    const { share, leastGap = 0 } = phases[state.phase];
+    const { share, leastGap = 0, isBounding } = phases[state.phase];
+    if (hasTooManyTypes && !isBounding) continue;
     if (
       isWorthMore(problem, state.effort, share(context, state), Math.max(gap, leastGap), state.pools.length)
     )
