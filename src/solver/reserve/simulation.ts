@@ -389,10 +389,16 @@ export class Simulation {
   }
 }
 
+/** A pod's rank does not depend on the other workloads, so that one swap changes a run only a little. */
 function shuffledKeys(pods: readonly Pod[], seed: number, keys: Int32Array): void {
-  const random = new Rng(Math.imul(seed + 1, 0x9e3779b1));
   const widest = widestReach(pods);
+  const random = new Rng(1);
   for (let i = 0; i < pods.length; i++) {
+    const { workload } = pods[i];
+    if (i === 0 || workload !== pods[i - 1].workload) {
+      const mixed = Math.imul(seed + 1, 0x9e3779b1) ^ Math.imul(workload + 1, 0x85ebca6b);
+      random.state = Math.imul(mixed ^ (mixed >>> 15), 0xc2b2ae35) | 1;
+    }
     const delay = seed >= 0 && isRestricted(pods[i], widest) ? 500 : 0;
     keys[i] = (random.below(1000) + delay) * POSITIONS + i;
   }
