@@ -5,11 +5,13 @@
 import type { Problem, Schedule } from '../model/problem.ts';
 import { type EndState, endStateOf, scoreOfEnd, spareNodes } from './end-state.ts';
 import { better, evaluate, type Score, trivialBounds } from './levels.ts';
+import { someFailing } from './reserve/acceptance.ts';
 import { hasReserve } from './reserve/scenarios.ts';
+import { Simulation } from './reserve/simulation.ts';
 import { lenientVerdictOn, newNodesOf, newSpares, type Verdict } from './reserve/spare.ts';
 import { keepsRoom, waitingIn } from './room/keep-room.ts';
 import { Layout, type RoomMove, type RoomProblem } from './room/layout.ts';
-import { EMPTY_SCHEDULE, toSchedule } from './schedule.ts';
+import { EMPTY_SCHEDULE, rowsOf, toSchedule } from './schedule.ts';
 import { savingCurve } from './state/curve.ts';
 import type { StepResult } from './strategy.ts';
 
@@ -27,6 +29,17 @@ export function withoutFinalRules(problem: Problem): Problem {
 /** For bounds: no set of empty nodes that keeps the final rules costs less. `spareNodes` demands more than the rules do. */
 export function leastSpare(problem: Problem, schedule: Schedule): Verdict {
   return hasReserve(problem) ? lenientVerdictOn(problem, schedule) : NONE_NEEDED;
+}
+
+/** Whether these empty nodes are enough for the final rules. A no costs far less than the search for other spares. */
+export function sparesSuffice(
+  problem: Problem,
+  schedule: Schedule,
+  spare: readonly number[],
+): { isEnough: boolean; work: number } {
+  if (!hasReserve(problem)) return { isEnough: true, work: 0 };
+  const simulation = new Simulation(problem, [...rowsOf(schedule)], spare);
+  return { isEnough: !someFailing(simulation, simulation.scenarios()), work: simulation.takeWork() };
 }
 
 /** Nodes that are not billed when empty, but would be cheaper spares than those that are. Each needs a replica first. */

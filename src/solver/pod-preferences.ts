@@ -24,6 +24,11 @@ export class PodPreferenceCounts {
     }
   }
 
+  /** The cost of the preferences that a workload's moves can change. */
+  costAround(workload: number): number {
+    return this.#byWorkload[workload].reduce((sum, preference) => sum + preference.cost(), 0);
+  }
+
   /** Moves replicas of a group from their start node to a target. A negative count moves them back. */
   change(group: number, target: number, count: number): void {
     const { groupWorkload, groupNode } = this.#problem;

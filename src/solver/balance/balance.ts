@@ -4,7 +4,7 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { endStateOf } from '../end-state.ts';
 import { evaluate } from '../levels.ts';
-import { rankOf } from '../objective.ts';
+import { hasFinalRules, rankOf, sparesSuffice } from '../objective.ts';
 import { fitsNodes } from '../room/fit-nodes.ts';
 import { isFeasible } from '../state/feasibility.ts';
 import type { Outcome } from '../strategy.ts';
@@ -13,6 +13,8 @@ import { Imbalance, LARGE_GAIN } from './imbalance.ts';
 
 /** Work units. They depend on the schedule alone, so that the result does too. */
 const WORK = { base: 20_000, perMove: 1500, most: 400_000 };
+/** Small gains seldom survive the test of a tight reserve, so under one they get no more work than this. */
+const SMALL_GAINS_WORK = 80_000;
 /** The measure keeps counts by workload and node. Beyond this many, it would take too much memory. */
 const MOST_CELLS = 2_000_000;
 
@@ -48,31 +50,42 @@ class Balancer {
   run(): Schedule {
     const changes = this.#changes;
     this.#improve(changes.retargets(), LARGE_GAIN);
+    let forSmallGains = hasFinalRules(this.#problem) ? SMALL_GAINS_WORK : this.#budget;
     for (let round = 0; round < 3; round++) {
       const before = this.#best;
       this.#improve(changes.exchanges(), LARGE_GAIN);
-      this.#improve(changes.retargets(), 1);
+      const untouched = Math.max(0, this.#left - forSmallGains);
+      this.#improve(changes.retargets(), 1, untouched);
+      forSmallGains = this.#left - untouched;
       this.#improve(changes.retargets(), LARGE_GAIN);
       if (this.#best === before) break;
     }
     return this.#best;
   }
 
-  /** The test of the reserve is slow, so it runs once per batch. A batch that fails is tried again in parts. */
-  #improve(batch: readonly Change[], leastGain: number): void {
+  get #left(): number {
+    return this.#budget - this.#changes.work;
+  }
+
+  /**
+   * The test of the reserve is slow, so it runs once per batch. A batch that fails is tried again in parts.
+   * @param untouched the work units to leave
+   */
+  #improve(batch: readonly Change[], leastGain: number, untouched = 0): void {
     const mark = this.#changes.mark();
-    const made = batch.filter((change) => this.#changes.work < this.#budget && change(leastGain));
+    const made = batch.filter((change) => this.#left > untouched && change(leastGain));
     if (made.length === 0 || this.#accept()) return;
     this.#changes.rollBack(mark);
     if (made.length === 1) return;
-    this.#improve(made.slice(0, made.length >> 1), leastGain);
-    this.#improve(made.slice(made.length >> 1), leastGain);
+    this.#improve(made.slice(0, made.length >> 1), leastGain, untouched);
+    this.#improve(made.slice(made.length >> 1), leastGain, untouched);
   }
 
   #accept(): boolean {
     const [problem, schedule] = [this.#problem, this.#changes.schedule()];
-    this.#budget -= problem.groups;
-    if (!isFeasible(problem, schedule) || !fitsNodes(problem, schedule)) return false;
+    const { isEnough, work } = sparesSuffice(problem, schedule, endStateOf(problem, this.#best).spare);
+    this.#budget -= problem.groups + work;
+    if (!isEnough || !isFeasible(problem, schedule) || !fitsNodes(problem, schedule)) return false;
     this.#budget -= endStateOf(problem, schedule).work;
     if (this.#endOf(schedule) !== this.#end) return false;
     this.#best = schedule;

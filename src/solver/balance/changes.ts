@@ -89,6 +89,7 @@ export class Changes {
             .leaving(group)
             .some((row) => row[1] === target && row[2] === slot);
           if (!isPlanned || this.#hasScarce(target)) return false;
+          if (this.#measure.mostGain(group, target) < leastGain) return false;
           this.#findTargets();
           return (
             this.#attempt(leastGain, () => this.#retarget(move)) ||

@@ -109,6 +109,15 @@ export class Imbalance {
     this.#arrive(group, target, by);
   }
 
+  /** No other target lowers the measure by more than what the replica adds to it on this one. */
+  mostGain(group: number, target: number): number {
+    const before = this.#sum;
+    this.#arrive(group, target, -1);
+    const added = before - this.#sum;
+    this.#arrive(group, target, 1);
+    return added + this.#pods.costAround(this.#problem.groupWorkload[group]);
+  }
+
   /** The measure if one replica of the group moved to each of these nodes. */
   totalsAfter(group: number, targets: readonly number[]): { node: number; total: number }[] {
     this.#host(group, this.#problem.groupNode[group], -1);
