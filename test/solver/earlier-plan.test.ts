@@ -72,6 +72,11 @@ test('every twentieth plan gets a full search', () => {
   expect([1, 19, 20].map(after)).toEqual([2, 20, 1]);
 });
 
+test('a plan that has left the earlier one counts as a full search', () => {
+  const moves = from.moves.map((move) => ({ ...move, to: 'gone' }));
+  expect(startFrom({ ...earlier, options: { from: { ...from, moves, age: 7 } } })).toEqual(from);
+});
+
 test('a request may bring the whole plan, whose faults are reported in their place', () => {
   expect(readQuestion({ snapshot, options: { from: earlier } })).toMatchObject({ options: { from } });
   expect(readQuestion({ snapshot, options: { from: { slots: [{}] } } })).toMatchObject({

@@ -58,9 +58,11 @@ interface Earlier {
 }
 
 /** The option `from` for the plan that follows this one. */
-export function startFrom({ slots, reserve, objective, options }: Earlier): From {
+export function startFrom(plan: Earlier): From {
+  const { slots, reserve, objective, options } = plan;
   const gap = Math.min(1, Math.max(0, Number(objective?.levels[0]?.gap) || 0));
-  const last = options?.from && !needsFullSearch(options.from, gap) ? options.from : undefined;
+  const isRepaired = options?.from && !needsFullSearch(options.from, gap) && !leavesEarlier(plan);
+  const last = isRepaired ? options.from : undefined;
   return {
     moves: slots.flatMap(({ moves }, i) =>
       moves.map(({ workload, from, to }) => ({ workload, from, to, slot: i + 1 })),
