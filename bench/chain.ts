@@ -3,11 +3,14 @@ import { startFrom } from '../src/model/options/from.ts';
 import type { Plan } from '../src/model/plan.ts';
 import { drawFleet, fleetSnapshot, hasRoom, type TestFleet, take } from '../test/generate/fleet.ts';
 import { type Random, random } from '../test/generate/random.ts';
+import { strandingShare } from '../test/solver/kube-scheduler.ts';
 import { measure, printRow } from './fleets/measure.ts';
 
 const [sizes = [30, 100, 650], [seed] = [101], [snapshots] = [50], [coldEvery] = [1]] = process.argv
   .slice(2)
   .map((list) => list.split(',').map(Number));
+/** Random orders for each node loss. Repairs could learn the solver's own orders by heart. */
+const ORDERS = 5;
 const reserve = { rollouts: true, nodeLoss: true };
 const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / values.length;
 
@@ -44,25 +47,24 @@ function keptShare({ services }: TestFleet, earlier: Plan, plan: Plan): number {
   return kept.length / possible.length;
 }
 
-printRow('Nodes', 'Bill against cold, %', 'Moves kept, %', 'Full searches', 'CPU s', 'Cold CPU s', 'Ratio');
+printRow('Nodes', 'Bill against cold, %', 'Moves kept, %', 'Stranded, %', 'CPU s', 'Cold CPU s', 'Ratio');
 for (const nodes of sizes) {
   const [fleet, draws] = [drawFleet(nodes, seed, { hasRules: true }), random(seed)];
-  const [dearer, kept, seconds, coldSeconds]: number[][] = [[], [], [], []];
+  const [dearer, kept, stranded, seconds, coldSeconds]: number[][] = [[], [], [], [], []];
   let { plan: earlier } = await measure(fleetSnapshot(fleet), { reserve });
-  let searches = 0;
   for (let turn = 1; turn <= snapshots; turn++) {
     churn(fleet, draws);
     const snapshot = fleetSnapshot(fleet);
     const warm = await measure(snapshot, { reserve, from: startFrom(earlier) });
     kept.push(100 * keptShare(fleet, earlier, warm.plan));
     seconds.push(warm.seconds);
-    searches += Number(startFrom(warm.plan).age === 1);
     earlier = warm.plan;
     if (turn % coldEvery > 0) continue;
     const cold = await measure(snapshot, { reserve });
     dearer.push(100 * (Number(warm.plan.cost.after) / Number(cold.plan.cost.after) - 1));
     coldSeconds.push(cold.seconds);
+    stranded.push(100 * strandingShare(snapshot, warm.plan, ORDERS));
   }
   const cpu = [mean(seconds), mean(coldSeconds)];
-  printRow(nodes, mean(dearer), mean(kept), searches, ...cpu, cpu[0] / cpu[1]);
+  printRow(nodes, mean(dearer), mean(kept), mean(stranded), ...cpu, cpu[0] / cpu[1]);
 }
