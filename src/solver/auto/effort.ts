@@ -37,14 +37,12 @@ export function isWorthMore(
   pools: number,
 ): boolean {
   if (share === Number.POSITIVE_INFINITY) return true;
-  const { least, base, perReplica, perPool, most, unitsPerGap, enoughGap, patience, furtherOvertime } =
-    budgetFor(problem);
+  const { least, base, perReplica, perPool, most, unitsPerGap, enoughGap, patience } = budgetFor(problem);
   const usual = Math.min(
     most,
     Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
   );
-  const overtimes = furtherOvertime && pools === 0 ? [OVERTIME, furtherOvertime] : [OVERTIME];
-  const budget = overtimes.reduce((units, one) => (gap > one.gap ? one.factor * units : units), usual);
+  const budget = gap > OVERTIME.gap ? OVERTIME.factor * usual : usual;
   const worth = share * Math.max((gap - enoughGap) * unitsPerGap, LEAST_WORTH);
   // Under final rules, one attempt on a large problem can cost more than the whole gap is worth.
   const risked = unpaid + (enoughGap > 0 ? last / 2 : 0);

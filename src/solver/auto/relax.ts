@@ -37,10 +37,9 @@ export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   yield* packStage(relaxed, own);
   Object.assign(state, { random: own.random, relaxed: { ...own, cuts: [] } });
   if (own.best !== before) yield* offerWithSpares(context, state, own.best);
-  const freshAttempts = FINAL_RULES.freshAttempts[gap > FINAL_RULES.catalogDoubtGap ? 'doubtful' : 'usual'];
   const isIdle = gap - gapOf(problem, state) < FINAL_RULES.leastGain;
   const isTight = !isCheap && gapOf(relaxed.problem, { ...own, bounds: state.bounds }) < FINAL_RULES.tightGap;
-  return { isLast: isTight || (isIdle && stages >= (isFresh ? freshAttempts : 1)) };
+  return { isLast: isTight || (isIdle && stages >= (isFresh ? FINAL_RULES.freshAttempts : 1)) };
 }
 
 /** The replica that opens a spare can tip a scenario, which then needs another spare. */

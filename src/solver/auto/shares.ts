@@ -30,6 +30,7 @@ export const SHARES = {
   defragment: ({ problem }, state) => (isFragmented(problem, state) ? 0.5 : 0),
   relax({ problem }, state) {
     if (!hasFinalRules(problem) || (state.stages > 0 && isCloseEnough(problem, state))) return 0;
+    if (gapOf(problem, state) < FINAL_RULES.leastGain) return 0;
     const isSmall = problem.groups <= budgetFor(problem).few.relax;
     // A first choice of nodes can be far off, and the second attempt learns from it.
     return state.stages < 2 ? ALWAYS : FINAL_RULES.relaxShare[isSmall ? 'small' : 'large'];

@@ -19,8 +19,6 @@ export interface Budget {
   readonly few: { readonly construct: number; readonly relax: number };
   /** Above this size and below this gap, packing only refines the plan, until so many attempts or work units gain nothing. */
   readonly refining?: Readonly<Record<'groups' | 'gap' | 'patience' | 'idleWork', number>>;
-  /** Like `OVERTIME`, on top of it, for a problem without pools. */
-  readonly furtherOvertime?: typeof OVERTIME;
 }
 
 /** Groups up to which an attempt is so cheap that many different ones pay. */
@@ -48,7 +46,7 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     most: 4_000_000,
     unitsPerGap: 3e7,
     enoughGap: 0.015,
-    patience: 30,
+    patience: 8,
     freshGroups: SMALL,
     few: { construct: 150, relax: SMALL },
     refining: { groups: 800, gap: 0.06, patience: 3, idleWork: 70_000 },
@@ -61,11 +59,10 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     most: 10_000_000,
     unitsPerGap: 3e7,
     enoughGap: 0.03,
-    patience: 30,
+    patience: 8,
     freshGroups: 800,
     few: { construct: 150, relax: 200 },
     refining: { groups: 200, gap: 0.07, patience: 1, idleWork: 70_000 },
-    furtherOvertime: { gap: 0.065, factor: 2 },
   },
 };
 /** While the gap is above this, the budget is larger by a factor. */
@@ -120,8 +117,8 @@ export const FINAL_RULES = {
   tightGap: 0.008,
   /** On a large problem, it tries another size of nodes only if that promises to save this share. */
   leastPromise: 0.015,
-  /** On a small problem, it makes at least this many more: `doubtful` above `catalogDoubtGap`. */
-  freshAttempts: { usual: 2, doubtful: 5 },
+  /** On a small problem, it makes at least this many more. */
+  freshAttempts: 2,
   /** Kept nodes spare fewer moves than the master expects, so it chooses with this share of their price. */
   alphaShare: 0.8,
   relaxShare: { small: 0.45, large: 0.9 },
@@ -152,8 +149,8 @@ export const SWAPS = {
   enoughGap: 0.01,
   perSquare: 100,
   most: 400_000,
-  fadesFrom: 22,
-  fadesTo: 34,
+  fadesFrom: 23,
+  fadesTo: 30,
   /** It returns to the best plan so many times within its limit. */
   stages: 4,
   /** With a work limit of the user's, it ends after this many stages without a gain. */

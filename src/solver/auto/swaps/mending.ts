@@ -1,6 +1,9 @@
+import type { Schedule } from '../../../model/problem.ts';
+import { spareNodes } from '../../end-state.ts';
 import { failureOf, startOf, strandingOf } from '../../reserve/acceptance.ts';
 import { lossOf, podsOf, type ReservedProblem, type Scenario } from '../../reserve/scenarios.ts';
 import { type Order, Simulation } from '../../reserve/simulation.ts';
+import { rowsOf } from '../../schedule.ts';
 import type { Task } from '../../task.ts';
 import { pick } from '../packing/index-set.ts';
 import type { Packing } from '../packing/packing.ts';
@@ -95,19 +98,21 @@ export class Mending {
     }
   }
 
-  /** Lets later placements strand pods as often as the present one does, or a little more often than today's. */
-  allowStranding(): void {
-    const start = startOf(this.#problem);
-    this.#simulation.sortNodes();
-    const [today, own] = [start, this.#simulation].map((one) => strandingOf(one, this.#freshSeeds()).share);
-    this.#mostStranding = Math.max(today + FRESH.share, own);
-  }
-
-  /** A search learns fixed orders by heart, so this tests fresh ones. Some that fail are watched from then on. */
-  isRobust(): boolean {
+  /**
+   * A search learns fixed orders by heart, so this tests fresh ones. Some that fail are watched from then on. Pods may
+   * strand as often as in the plan to beat, or a little more often than today.
+   */
+  isRobust(best: Schedule): boolean {
+    const problem = this.#problem;
+    const shareIn = (other: Simulation): number => strandingOf(other, this.#freshSeeds()).share;
     this.#simulation.sortNodes();
     const { share, examples } = strandingOf(this.#simulation, this.#freshSeeds());
-    if (share <= (this.#mostStranding ?? FRESH.share)) return true;
+    if (share <= FRESH.share) return true;
+    this.#mostStranding ??= Math.max(
+      shareIn(startOf(problem)) + FRESH.share,
+      shareIn(new Simulation(problem, [...rowsOf(best)], spareNodes(problem, best) ?? [])),
+    );
+    if (share <= this.#mostStranding) return true;
     for (const [scenario, order] of examples)
       this.#watched.unshift({ scenario, order, weight: 1, stranded: -1 });
     return false;

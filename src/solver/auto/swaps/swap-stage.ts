@@ -72,8 +72,6 @@ class SwapSearch {
     this.#fleets = new Fleets(packing, model);
     this.#swaps = new Swaps(packing);
     this.#mending = new Mending(problem, packing, this.#swaps);
-    this.#mending.reset();
-    this.#mending.allowStranding();
     this.#failures = new Map(state.swaps?.failures);
     this.#losses = state.swaps?.losses ?? (state.best.length > 0 ? LOSSES.most : LOSSES.first);
     if (!state.swaps && state.best.length > 0)
@@ -177,7 +175,7 @@ class SwapSearch {
     for (let retests = 0; ; retests++) {
       yield* mending.restore(packing.replicas.home);
       if (packing.value >= this.#best) return packing.value <= limit;
-      if (mending.isRobust()) break;
+      if (mending.isRobust(this.#state.best)) break;
       if (retests === MOST_RETESTS || !(yield* mending.mend(patience))) return false;
     }
     const { schedule, stuck } = yield* orderMoves(packing);
