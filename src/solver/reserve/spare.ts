@@ -14,6 +14,18 @@ export interface Verdict {
   readonly work: number;
 }
 
+interface Memo {
+  readonly known: WeakMap<Schedule, Verdict>;
+  recent: Judged[];
+}
+
+interface Judged {
+  /** Problems with other prices may share a reserve. */
+  readonly price: Float64Array;
+  readonly schedule: Schedule;
+  readonly verdict: Verdict;
+}
+
 /** Candidates up to which every subset is tried. */
 const FEW_CANDIDATES = 6;
 /** The scenarios that the first choice of spares must pass. */
@@ -28,18 +40,20 @@ const RESTARTS = { most: 2, priceShare: 0.85 };
 const RECENT = 8;
 
 const openable = new WeakMap<ReservedProblem, ReadonlySet<number>>();
-const verdicts = new WeakMap<Reserve, { known: WeakMap<Schedule, Verdict>; recent: Schedule[] }>();
+const verdicts = new WeakMap<Reserve, Memo>();
 
 export function verdictOn(problem: ReservedProblem, schedule: Schedule): Verdict {
   const memo = verdicts.get(problem.reserve) ?? { known: new WeakMap<Schedule, Verdict>(), recent: [] };
   verdicts.set(problem.reserve, memo);
-  const isCopy = (other: Schedule): boolean =>
-    other.length === schedule.length && other.every((value, at) => value === schedule[at]);
-  let verdict = memo.known.get(schedule) ?? memo.known.get(memo.recent.find(isCopy) ?? schedule);
+  const isCopy = ({ price, schedule: other }: Judged): boolean =>
+    price === problem.price &&
+    other.length === schedule.length &&
+    other.every((value, at) => value === schedule[at]);
+  let verdict = memo.known.get(schedule) ?? memo.recent.find(isCopy)?.verdict;
   if (!verdict) {
     const search = new SpareSearch(problem, schedule, (node) => problem.reserve.spareable[node] === 1);
     verdict = { spare: search.cheapest()?.sort((a, b) => a - b), work: search.work };
-    memo.recent = [schedule, ...memo.recent].slice(0, RECENT);
+    memo.recent = [{ price: problem.price, schedule, verdict }, ...memo.recent].slice(0, RECENT);
   }
   memo.known.set(schedule, verdict);
   return verdict;
