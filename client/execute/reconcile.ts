@@ -15,7 +15,7 @@ import { listServices, type Services } from './observe/services.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
 import { batchesOf, evictionsConflict } from './plan/batches.ts';
 import { type Repaired, repair } from './plan/repair.ts';
-import { repairInputOf } from './plan/repair-input.ts';
+import { type RepairInput, repairInputOf } from './plan/repair-input.ts';
 import { placementOf } from './plan/run-spec.ts';
 import { sourceNodesOf } from './plan/run-start.ts';
 import { plannedNames, savingText } from './plan/saving.ts';
@@ -42,6 +42,7 @@ export class Reconciler {
   #services: Services | undefined;
   #waitedMs = 0;
   #lastLogged = '';
+  #last: { readonly input: Omit<RepairInput, 'start'>; readonly repaired: Repaired } | undefined;
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -65,7 +66,7 @@ export class Reconciler {
     const collected = await awaitWithdrawnCopies(this.#context, known?.isFresh ? known : await collect(kube));
     const state = read(collected, runSpec.prices, 'the cluster');
     this.#services ??= await listServices(kube);
-    const repaired = await repair(
+    const repaired = await this.#repair(
       repairInputOf(
         state,
         runSpec,
@@ -104,6 +105,13 @@ export class Reconciler {
     // A repair has brought in a namespace that the sweeper may not cover.
     if (moves.some((move) => !namespaces.includes(namespaceOf(move)))) return this.next(collected);
     return { moves, collected, ungated };
+  }
+
+  /** A waiting run looks at the cluster every few seconds, and searches again only if it has changed. */
+  async #repair({ start, ...input }: RepairInput): Promise<Repaired> {
+    if (this.#last === undefined || !isDeepStrictEqual(input, this.#last.input))
+      this.#last = { input, repaired: await repair({ ...input, start }) };
+    return this.#last.repaired;
   }
 
   /**
