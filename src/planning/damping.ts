@@ -84,7 +84,10 @@ export async function decide(
   };
   const hoped = await best(withEndingMovable(request, damping.ending));
   if (hoped.nodes.length === 0) return {};
-  const surplus = { ...waitFor(hoped.saving, history.surplus, now), nodes: hoped.nodes };
+  const surplus = {
+    ...waitFor(hoped.saving, damping.surplusFor > 0 ? history.surplus : undefined, now),
+    nodes: hoped.nodes,
+  };
   if (now - surplus.since < damping.surplusFor) return { surplus };
   const found = damping.ending?.length ? await best(request) : hoped;
   if (isFarBelow(found.saving, money(surplus.saving))) {

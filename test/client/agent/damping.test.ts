@@ -46,6 +46,11 @@ test('a dip does not take a second node along with one that has been surplus', a
   expect((await cycle(cluster(2), { surplus }, 10)).emptied).toEqual(['a']);
 });
 
+test('without a wait, an earlier surplus limits nothing', async () => {
+  const { surplus } = await cycle(cluster(1), {}, 0);
+  expect((await cycle(cluster(2), { surplus }, 1, { surplusFor: 0 })).emptied).toEqual(['a', 'b']);
+});
+
 test('of two nodes, the empty one goes first', async () => {
   const surplus = { nodes: ['a'], saving: '4', since: 0, isRenewed: true as const };
   const snapshot = cluster(1, { two: 'b' });
