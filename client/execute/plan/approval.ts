@@ -34,6 +34,8 @@ export interface Approval {
   readonly idle?: readonly string[];
   /** Nodes that receive pods. No other empty node may be used. */
   readonly targets: readonly string[];
+  /** The nodes in use at the start. If set, repairs use no later one, whose price the saving would leave out. */
+  readonly inUse?: readonly string[];
   /** Nodes on which replacement pods have failed. They receive none. */
   readonly avoid?: readonly string[];
   /** Targets that do not exist yet. */

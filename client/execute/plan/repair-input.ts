@@ -183,10 +183,12 @@ function nodeBlockers(
  */
 function usableNodes(
   snapshot: Snapshot,
-  { open = [], targets, avoid = [], limits, saving }: Approval,
+  { open = [], targets, inUse, avoid = [], limits, saving }: Approval,
   realName: (node: string) => string,
 ): Node[] {
-  const usable = occupiedNodes(snapshot)
+  const occupied = occupiedNodes(snapshot);
+  const usable = occupied
+    .intersection(new Set(inUse ?? occupied))
     .union(new Set(targets.map(realName)))
     .difference(new Set([...(limits?.exclude?.nodes ?? []), ...avoid]));
   const prices = new Map(open.map(({ name, pricePerHour }) => [realName(name), pricePerHour]));

@@ -52,6 +52,13 @@ test('a move takes another pod of its workload, and lapses without one', async (
   expect(await repaired(replaced)).toMatchObject({ drift: [], moves: ['web-x b'] });
 });
 
+test("a run that is bound to the nodes of its start leaves an autoscaler's new node alone", async () => {
+  const objects = [...WEB, ...deployment('large', ['b', 'b', 'b', 'b']), ...deployment('new', ['spare'])];
+  const changed = { limits: { exclude: { workloads: ['shop/large'] } } };
+  expect((await repaired(objects, changed)).moves).toEqual(['web-0 spare', 'web-1 spare']);
+  expect((await repaired(objects, { ...changed, inUse: ['a'] })).moves).toEqual([]);
+});
+
 test('a newcomer moves too', async () => {
   expect((await repaired([...WEB, ...deployment('new', ['a'])])).moves).toEqual([
     'new-0 b',
