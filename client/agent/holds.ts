@@ -9,7 +9,7 @@ import { ApiError } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { currentObjects } from '../cluster/watch-cache.ts';
 import type { RunContext } from '../execute/context.ts';
-import { isEmptied, isTerminating } from '../execute/nodes/emptied-label.ts';
+import { awaitsRemoval, isTerminating } from '../execute/nodes/emptied-label.ts';
 import { awaitBudgets } from '../execute/nodes/pool-budgets.ts';
 import { poolsOf, shield } from '../execute/nodes/shield.ts';
 import { type AgentConfig, DEFAULT_POLICY } from './config.ts';
@@ -79,7 +79,7 @@ export async function nodesChanging(kube: Kube, used: Iterable<string>): Promise
 export function removalHold({ mode, terms }: AgentConfig, nodes: readonly Node[]): Reason | undefined {
   if (mode !== 'automatic' || terms.emptied !== 'cluster-autoscaler') return undefined;
   const names = nodes
-    .filter((node) => isEmptied(node) && !isTerminating(node) && node.metadata?.annotations?.[UNTIL])
+    .filter((node) => awaitsRemoval(node) && !isTerminating(node) && node.metadata?.annotations?.[UNTIL])
     .map(({ metadata }) => metadata?.name ?? '');
   if (names.length === 0) return undefined;
   return { code: 'AwaitingRemoval', detail: `the Cluster Autoscaler has yet to remove ${someOf(names)}` };

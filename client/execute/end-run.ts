@@ -49,10 +49,14 @@ export async function endRun(
   const occupied = [...podsByNode].flatMap(([node, pods]) =>
     !approval.drain.includes(node) && occupiedReason(journal, pods) ? [node] : [],
   );
+  // These include the nodes that went earlier in the run, or before a crash.
+  const leaving = [
+    ...new Set([...removed, ...leftCordoned, ...approval.drain.filter((node) => !kept.has(node))]),
+  ];
   const saving = savingText(
     approval,
     plannedNames([...kept.keys(), ...occupied, ...unused], journal.progress),
-    await verbFor(context, [...removed, ...leftCordoned]),
+    await verbFor(context, leaving),
   );
   const reasons = [...kept].map(([node, why]) => `${node} stays: ${skipped[node] ?? why}`);
   const unapplied = approval.drain.length === 0 ? movesOf(deferred).length : 0;
@@ -68,7 +72,7 @@ export async function endRun(
   if (shortfall !== journal.progress.shortfall || Object.keys(skipped).length > 0)
     await journal.write({ shortfall, skipped: {} });
   await record?.(shortfall, isFromLoad);
-  await finish(context, [...removed, ...leftCordoned, ...unused]);
+  await finish(context, [...leaving, ...unused]);
   await recordEvents(context, nodeEvents(removed, 'GivenBack', 'removing this empty node'));
   for (const line of reasons) say(line);
   say(

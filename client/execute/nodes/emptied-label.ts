@@ -2,6 +2,7 @@
  * Nodes that stay cordoned outside a run carry a label, by which the agent and the sweeper reopen them: for Pending
  * pods, or when their time is up. Its values are:
  * - `true`: empty, and waiting for its removal
+ * - `unneeded`: still waiting, with Cluster Autoscaler's soft taint in place of the cordon
  * - `closing`: waiting for its Jobs to end
  * - `outstayed`: reopened because nothing removed it, and kept in plans
  * - a time: just reopened for Pending pods
@@ -41,8 +42,21 @@ export function isTerminating({ metadata, spec }: Node): boolean {
   return Boolean(metadata?.deletionTimestamp || spec?.taints?.some(({ key }) => LEAVING_TAINTS.has(key)));
 }
 
+/** Whether Cluster Autoscaler has found the node unneeded. The scheduler then prefers other nodes. */
+export function isDeletionCandidate({ spec }: Node): boolean {
+  return spec?.taints?.some(({ key }) => key === 'DeletionCandidateOfClusterAutoscaler') ?? false;
+}
+
 export function isEmptied(node: Node): boolean {
   return stateOf(node) === 'true' && isOurCordon(node);
+}
+
+export function isUnneeded(node: Node): boolean {
+  return stateOf(node) === 'unneeded' && !node.spec?.unschedulable && isDeletionCandidate(node);
+}
+
+export function awaitsRemoval(node: Node): boolean {
+  return isEmptied(node) || isUnneeded(node);
 }
 
 export function isClosing(node: Node): boolean {

@@ -9,7 +9,10 @@ import { EMPTIED } from '../names.ts';
 import { getNode } from '../observe/nodes.ts';
 import { moveOf, podsWithoutNode } from '../observe/pods.ts';
 import {
+  awaitsRemoval,
   hasOutstayed,
+  isClosing,
+  isDeletionCandidate,
   isEmptied,
   isOurCordon,
   isOverdue,
@@ -84,10 +87,9 @@ export async function starvedPods(kube: Kube, since = 0): Promise<Set<Pod>> {
 export async function reopenEmptied(kube: Kube, say: (line: string) => void): Promise<void> {
   const labelled = (await labelledNodes(kube)).filter((node) => !isTerminating(node));
   const reopened = labelled.filter((node) => kube.now - Number(stateOf(node)) < RETRY_MS);
-  const cordoned = labelled.filter((node) => isOurCordon(node) && !isOverdue(node, kube.now));
-  for (const node of labelled.filter((each) => !cordoned.includes(each) && !reopened.includes(each)))
-    if (isOurCordon(node)) await reopenOverdue(kube, node, say);
-    else if (!hasOutstayed(node, kube.now)) await patchUnchanged(kube, node, labelPatch(node, undefined));
+  const cordoned: Node[] = [];
+  for (const node of labelled.filter((each) => !reopened.includes(each)))
+    if (await updateState(kube, node, say)) cordoned.push(node);
   const starved = cordoned.length > 0 ? await starvedPods(kube) : new Set<Pod>();
   for (const node of [...reopened, ...cordoned]) {
     if (starved.size === 0) return;
@@ -99,9 +101,27 @@ export async function reopenEmptied(kube: Kube, say: (line: string) => void): Pr
   }
 }
 
+/** Ends a state whose time or cause is over. @returns whether the node keeps our cordon */
+async function updateState(kube: Kube, node: Node, say: (line: string) => void): Promise<boolean> {
+  if (!awaitsRemoval(node) && !isClosing(node)) {
+    if (!hasOutstayed(node, kube.now)) await patchUnchanged(kube, node, labelPatch(node, undefined));
+    return false;
+  }
+  if (isOverdue(node, kube.now)) {
+    await reopenOverdue(kube, node, say);
+    return false;
+  }
+  // Only a node that was handed to an autoscaler has a time.
+  const until = Date.parse(node.metadata?.annotations?.[UNTIL] ?? '');
+  if (!until || !isEmptied(node) || !isDeletionCandidate(node)) return isOurCordon(node);
+  // Behind a cordon, a pod that needs the node would be Pending long enough for the autoscaler to buy another.
+  await patchUnchanged(kube, node, [setCordon(false), ...labelPatch(node, 'unneeded', until)]);
+  return false;
+}
+
 async function reopenOverdue(kube: Kube, node: Node, say: (line: string) => void): Promise<void> {
   const { name } = node.metadata ?? {};
-  const [label, why] = isEmptied(node)
+  const [label, why] = awaitsRemoval(node)
     ? [
         labelPatch(node, 'outstayed', kube.now + KEPT_MS),
         'it was not removed in time, so plans keep it for now',

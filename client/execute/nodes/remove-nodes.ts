@@ -15,6 +15,7 @@ import { approvalOf, type RunSlot } from '../plan/approval.ts';
 import { commandLogOf, runForNode } from './command.ts';
 import { cordon, uncordon } from './cordon.ts';
 import { unmarkEmptied } from './emptied.ts';
+import { isUnneeded } from './emptied-label.ts';
 import { claimName, NODE_CLAIMS } from './karpenter.ts';
 import { findOpened } from './open-nodes.ts';
 import { awaitBudgets } from './pool-budgets.ts';
@@ -64,6 +65,11 @@ export async function removeNodes(context: Context, names: readonly string[]): P
   ]);
   const isDeleted = (name: string) =>
     emptied !== 'none' && emptied !== 'cluster-autoscaler' && !retained.has(name);
+  // A new cordon would restart Cluster Autoscaler's wait for a node that it has already found unneeded.
+  const close = async (node: Node): Promise<string | undefined> =>
+    emptied === 'cluster-autoscaler' && isUnneeded(node) && !required.includes(node.metadata?.name ?? '')
+      ? undefined
+      : cordonAndRecheck(context, node.metadata?.name ?? '');
   for (const node of names.flatMap((name) => nodeNamed(remaining, name) ?? [])) {
     lease.assert();
     const { name = '' } = node.metadata ?? {};
@@ -75,7 +81,7 @@ export async function removeNodes(context: Context, names: readonly string[]): P
       // A node drained for maintenance stays cordoned, even if it can never be removed.
       (required.includes(name) ? undefined : retained.get(name)) ??
       poolMinimumReason(node, remaining, pools) ??
-      need(pendingPodsReason(starved, node, pods) ?? (await cordonAndRecheck(context, name))) ??
+      need(pendingPodsReason(starved, node, pods) ?? (await close(node))) ??
       (isLeftCordoned ? undefined : await remove(context, node, emptied));
     if (why !== undefined) removal.kept.set(name, why);
     else {

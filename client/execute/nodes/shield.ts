@@ -10,17 +10,20 @@ import { annotate, setAnnotation } from '../act/annotate.ts';
 import { SHIELDED } from '../names.ts';
 import { getNode } from '../observe/nodes.ts';
 import { SCALE_DOWN_BLOCKERS } from './cordon.ts';
+import { awaitsRemoval } from './emptied-label.ts';
 import { isKarpenterNode } from './removers.ts';
 import { endSteering } from './steering-taint.ts';
 
 /**
  * The named nodes and all others of their pools. An autoscaler that drained any of them would evict pods without replacements, onto the
- * capacity that the plan needs. Nodes without a group label form one pool.
+ * capacity that the plan needs. Nodes without a group label form one pool. Emptied nodes are left to their autoscaler.
  */
 export function poolsOf(names: ReadonlySet<string>, nodes: readonly Node[]): Node[] {
   const poolOf = ({ metadata }: Node) => GROUP_LABELS.map((key) => metadata?.labels?.[key]).join();
   const pools = new Set(nodes.filter(({ metadata }) => names.has(metadata?.name ?? '')).map(poolOf));
-  return nodes.filter((node) => pools.has(poolOf(node)) && !node.metadata?.deletionTimestamp);
+  return nodes.filter(
+    (node) => pools.has(poolOf(node)) && !node.metadata?.deletionTimestamp && !awaitsRemoval(node),
+  );
 }
 
 /** The annotations of a shielded node. The marker records their earlier values. */
@@ -62,7 +65,7 @@ export async function shield(kube: Kube, run: string, nodes: readonly Node[]): P
 export async function unshield(kube: Kube): Promise<void> {
   const nodes = await listAll(kube, 'Node');
   await endSteering(kube, nodes);
-  await lift(kube, nodes);
+  await liftShields(kube, nodes);
 }
 
 /** Lets Karpenter replace the nodes that have drifted since they were shielded. @returns their names */
@@ -75,7 +78,7 @@ export async function unshieldDrifted(kube: Kube): Promise<string[]> {
     const annotations = node?.metadata?.annotations ?? {};
     return node && SHIELDED in annotations && !(CORDONED in annotations) ? [node] : [];
   });
-  await lift(kube, shielded);
+  await liftShields(kube, shielded);
   return shielded.map(({ metadata }) => metadata?.name ?? '');
 }
 
@@ -93,7 +96,7 @@ export async function nodesWithClaimCondition(kube: Kube, condition: string): Pr
   );
 }
 
-async function lift(kube: Kube, nodes: readonly Node[]): Promise<void> {
+export async function liftShields(kube: Kube, nodes: readonly Node[]): Promise<void> {
   await Promise.all(
     nodes.map(async ({ metadata }) => {
       const marker = metadata?.annotations?.[SHIELDED];

@@ -6,9 +6,12 @@ import { read } from '../../../client/cluster/source.ts';
 import type { RunContext } from '../../../client/execute/context.ts';
 import { endRun } from '../../../client/execute/end-run.ts';
 import { Journal, type RunSpec } from '../../../client/execute/journal/journal.ts';
+import { cordon } from '../../../client/execute/nodes/cordon.ts';
 import { closeNode, reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
+import { handOverEmptied } from '../../../client/execute/nodes/hand-over.ts';
 import { PoolBudgets } from '../../../client/execute/nodes/pool-budgets.ts';
 import { foreignNodes } from '../../../client/execute/nodes/removers.ts';
+import { poolsOf, shield } from '../../../client/execute/nodes/shield.ts';
 import { preflight } from '../../../client/execute/plan/preflight.ts';
 import { prune } from '../../../src/kubernetes/input/prune.ts';
 import { controller, node, pod } from '../../kubernetes/objects.ts';
@@ -101,7 +104,7 @@ const states = (store: MemoryKube) =>
       `${spec?.unschedulable ? 'cordoned' : 'open'} ${metadata?.labels?.['restow.dev/emptied'] ?? ''}`.trim(),
     );
 
-async function after(minutes: number, store: MemoryKube): Promise<string[]> {
+async function statesAfter(minutes: number, store: MemoryKube): Promise<string[]> {
   onTestFinished(() => void vi.useRealTimers());
   vi.setSystemTime(Date.now() + minutes * MINUTE);
   await reopenEmptied(store.kube, quiet);
@@ -127,10 +130,10 @@ test('a node that the autoscaler does not remove is reopened and kept for a whil
   const store = new MemoryKube(...NODES);
   const foreign = () => [...foreignNodes(store.all('nodes'), AUTOSCALER).keys()];
   await ended(store, runSpec({ emptied: AUTOSCALER }, ['a', 'b'], ['b']));
-  expect(await after(29, store)).toEqual(['cordoned true', 'cordoned', 'open']);
+  expect(await statesAfter(29, store)).toEqual(['cordoned true', 'cordoned', 'open']);
   await ended(store, runSpec({ emptied: AUTOSCALER }, ['a']));
-  expect([await after(2, store), foreign()]).toEqual([['open outstayed', 'cordoned', 'open'], ['a']]);
-  expect([await after(361, store), foreign()]).toEqual([['open', 'cordoned', 'open'], []]);
+  expect([await statesAfter(2, store), foreign()]).toEqual([['open outstayed', 'cordoned', 'open'], ['a']]);
+  expect([await statesAfter(361, store), foreign()]).toEqual([['open', 'cordoned', 'open'], []]);
 });
 
 test('without a remover, or once its removal has begun, a node stays cordoned', async () => {
@@ -139,15 +142,85 @@ test('without a remover, or once its removal has begun, a node stays cordoned', 
   await ended(store, runSpec({ emptied: AUTOSCALER }, ['b']));
   const taints = [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }];
   store.put({ ...store.all<Node>('nodes')[1], spec: { unschedulable: true, taints } });
-  expect(await after(60, store)).toEqual(['cordoned', 'cordoned true', 'open']);
+  expect(await statesAfter(60, store)).toEqual(['cordoned', 'cordoned true', 'open']);
+});
+
+describe("Cluster Autoscaler's soft taint", () => {
+  const taints = [{ key: 'DeletionCandidateOfClusterAutoscaler', effect: 'PreferNoSchedule' }];
+  async function tainted() {
+    const store = new MemoryKube(...NODES);
+    await ended(store, runSpec({ emptied: AUTOSCALER }, ['a', 'b'], ['b']));
+    await closeNode(store.kube, 'c', Date.now() + 60 * MINUTE);
+    for (const each of store.all<Node>('nodes')) store.put({ ...each, spec: { ...each.spec, taints } });
+    expect(await statesAfter(1, store)).toEqual(['open unneeded', 'cordoned', 'cordoned closing']);
+    return store;
+  }
+
+  test("replaces only an emptied node's cordon, whose time still runs out", async () => {
+    const store = await tainted();
+    await ended(store, runSpec({ emptied: AUTOSCALER }, ['a']));
+    expect(states(store)[0]).toBe('open unneeded');
+    expect((await statesAfter(30, store))[0]).toBe('open outstayed');
+  });
+
+  test('ends the wait when it is taken off', async () => {
+    const store = await tainted();
+    store.put({ ...store.all<Node>('nodes')[0], spec: {} });
+    expect((await statesAfter(1, store))[0]).toBe('open');
+  });
+});
+
+describe('after the first of two slots', () => {
+  async function halfway(emptied: RunPolicy['emptied'], ...objects: object[]) {
+    const store = new MemoryKube(...objects);
+    const slots = [...'ab'].map((name) => ({ moves: [], emptied: [name] }));
+    const spec = { ...runSpec({ emptied }, ['a', 'b']), slots };
+    const journal = await Journal.begin(store.kube, spec, { run: 'run', epoch: 1, slot: 1 });
+    const lines: string[] = [];
+    const say = (line: string) => lines.push(line);
+    const context = { kube: store.kube, journal, lease: { assert: quiet }, say } as unknown as RunContext;
+    const nextBatch = () => shield(store.kube, 'run', poolsOf(new Set('b'), store.all('nodes')));
+    await nextBatch();
+    await cordon(store.kube, 'run', ['a']);
+    await handOverEmptied(context);
+    await nextBatch();
+    await handOverEmptied(context);
+    return { store, context, lines };
+  }
+
+  test('Cluster Autoscaler may remove its node, and no other', async () => {
+    const { store } = await halfway(AUTOSCALER, ...NODES.slice(0, 2));
+    const key = 'cluster-autoscaler.kubernetes.io/scale-down-disabled';
+    expect(store.all('nodes').map(({ metadata }) => metadata?.annotations?.[key])).toEqual([
+      undefined,
+      'true',
+    ]);
+    expect(states(store)).toEqual(['cordoned true', 'open']);
+  });
+
+  const finalizers = ['karpenter.sh/termination'];
+  const managed = [...'ab'].map((name) => ({ ...node(name), metadata: { name, finalizers } }));
+
+  test("Karpenter's node is deleted once, and counts in the saving", async () => {
+    const { store, context, lines } = await halfway('karpenter', ...managed);
+    expect(lines).toEqual(['Removed: a']);
+    await endRun(context);
+    expect(lines.join()).toMatch(/2 expected, with 2 of 2 nodes,Removed: b$/);
+    expect(states(store)).toEqual(['cordoned true', 'cordoned true']);
+  });
+
+  test('a node with a new pod stays', async () => {
+    const { store } = await halfway('karpenter', ...managed, pod('new', 'a'));
+    expect(store.all('nodes').filter(({ metadata }) => metadata?.deletionTimestamp)).toEqual([]);
+  });
 });
 
 test('a node that is closed for its Jobs reopens in time, unless a run has emptied it', async () => {
   const store = new MemoryKube(...NODES.slice(0, 2), node('c', {}, { spec: { unschedulable: true } }));
   for (const name of 'abc') await closeNode(store.kube, name, Date.now() + 20 * MINUTE);
-  expect(await after(19, store)).toEqual(['cordoned closing', 'cordoned closing', 'cordoned']);
+  expect(await statesAfter(19, store)).toEqual(['cordoned closing', 'cordoned closing', 'cordoned']);
   await ended(store, runSpec({ emptied: AUTOSCALER }, ['a']));
-  expect(await after(2, store)).toEqual(['cordoned true', 'open', 'cordoned']);
+  expect(await statesAfter(2, store)).toEqual(['cordoned true', 'open', 'cordoned']);
 });
 
 test.each([

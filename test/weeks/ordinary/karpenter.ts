@@ -49,6 +49,7 @@ export class Karpenter {
   /** The commands that wait for their replacement, by its name. */
   readonly #waiting = new Map<string, readonly string[]>();
   readonly #nominatedAt = new Map<string, number>();
+  readonly #launched = new Set<string>();
   #proposed: { names: readonly string[]; at: number } | undefined;
   #consolidatedState = '';
 
@@ -66,6 +67,9 @@ export class Karpenter {
         this.#lastPodEvents.set(name, { pods: key, at: Date.now() });
     }
     for (const claim of cluster.store.all<Claim>('nodeclaims')) if (!claim.status) this.#launchClaim(claim);
+    const claimed = new Set(cluster.store.all<Claim>('nodeclaims').map(({ status }) => status?.nodeName));
+    // A node goes with its NodeClaim.
+    this.#retire([...this.#launched.difference(claimed)]);
     for (const [replacement, names] of this.#waiting)
       if (cluster.hosts.some(({ name }) => name === replacement)) {
         this.#waiting.delete(replacement);
@@ -92,6 +96,7 @@ export class Karpenter {
       metadata: { ...node.metadata, annotations },
     }));
     this.#cluster.claimed.add(nodeName);
+    this.#launched.add(nodeName);
     this.#cluster.store.put({ ...claim, status: { nodeName } });
   }
 
@@ -196,7 +201,8 @@ export class Karpenter {
 
   #retire(names: readonly string[]): void {
     for (const host of this.#cluster.hosts)
-      if (names.includes(host.name)) this.#cluster.retire(host, DISRUPTED);
+      if (names.includes(host.name) && !host.node.metadata?.deletionTimestamp)
+        this.#cluster.retire(host, DISRUPTED);
   }
 }
 

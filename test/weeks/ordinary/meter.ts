@@ -1,4 +1,4 @@
-import type { Pod } from 'kubernetes-types/core/v1';
+import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { isUp, MINUTE } from '../cluster.ts';
 import { HOUR } from '../events.ts';
 import { isOpen, type OrdinaryCluster } from './cluster.ts';
@@ -73,9 +73,12 @@ export class Meter {
     this.#hasEnded = false;
     const { inUse, cordoned, moved } = this.#run;
     // A node that was closed for its Jobs is cordoned before its run.
-    for (const { name, node } of hosts)
-      if (node.metadata?.labels?.['restow.dev/emptied'] === 'true') cordoned.add(name);
-    const staying = new Set([...occupied, ...hosts.filter(isOpen)].map(({ name }) => name));
+    for (const { name, node } of hosts) if (isHandedOver(node)) cordoned.add(name);
+    const staying = new Set(
+      [...occupied, ...hosts.filter((host) => isOpen(host) && !isHandedOver(host.node))].map(
+        ({ name }) => name,
+      ),
+    );
     const removed = [...inUse].filter(([name]) => cordoned.has(name) && !staying.has(name));
     const added = occupied.filter(
       ({ name, pods }) =>
@@ -137,4 +140,8 @@ export class Meter {
 
 function appOf({ metadata }: Pod): string {
   return metadata?.labels?.['app'] ?? '';
+}
+
+function isHandedOver({ metadata }: Node): boolean {
+  return ['true', 'unneeded'].includes(metadata?.labels?.['restow.dev/emptied'] ?? '');
 }

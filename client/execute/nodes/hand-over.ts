@@ -1,0 +1,84 @@
+/** Gives a run's emptied nodes to whatever removes them. */
+import { listAll } from '../../cluster/resources.ts';
+import type { RunContext } from '../context.ts';
+import { EMPTIED } from '../names.ts';
+import { approvalOf } from '../plan/approval.ts';
+import { nodeEvents, recordEvents } from '../status/events.ts';
+import { cordonedBy, uncordon } from './cordon.ts';
+import { labelledNodes, markEmptied } from './emptied.ts';
+import { isClosing, isEmptied, isTerminating } from './emptied-label.ts';
+import { removeNodes } from './remove-nodes.ts';
+import { liftShields } from './shield.ts';
+
+/** Covers Cluster Autoscaler's `scale-down-unneeded-time` and two delays after a scale-up. */
+const REMOVAL_TIMEOUT_MS = 30 * 60_000;
+
+/**
+ * Takes the run's annotations off empty nodes. They stay cordoned, with a label by which they can be reopened.
+ * @returns those that the run had cordoned
+ */
+export async function leaveCordoned(
+  { kube, journal, say }: RunContext,
+  names: readonly string[],
+): Promise<string[]> {
+  const { run, unmarked = [], claims = '' } = journal.progress;
+  const staying = await cordonedBy(kube, run, names);
+  // Once the nodes lose their annotation, only the journal tells a rollback which cordons were ours.
+  if (staying.some((name) => !unmarked.includes(name)))
+    await journal.write({ unmarked: [...new Set([...unmarked, ...staying])] });
+  const { byAgent, required = [] } = approvalOf(journal.runSpec);
+  const { emptied: remover, removalTimeout = REMOVAL_TIMEOUT_MS } = journal.runSpec.terms ?? {};
+  const hasAutoscaler = remover === 'cluster-autoscaler' || remover === 'karpenter';
+  // The agent cordons a node with Jobs before the run that empties it.
+  const closed = (await labelledNodes(kube))
+    .filter(isClosing)
+    .flatMap(({ metadata: { name = '' } = {} }) => (names.includes(name) ? name : []));
+  // Nodes that a removal command has seen may be shutting down, and those named by `--drain` must stay closed.
+  const reopenable = (byAgent || hasAutoscaler) && claims === '' ? [...staying, ...closed] : [];
+  const unlabelled = await markEmptied(
+    kube,
+    reopenable.filter((name) => !required.includes(name)),
+    hasAutoscaler ? kube.now + removalTimeout : undefined,
+  );
+  if (unlabelled.length > 0)
+    say(
+      `Warning: admission refuses the label ${EMPTIED}, so these stay cordoned even for Pending pods: ${unlabelled.join(', ')}`,
+    );
+  await uncordon(kube, run, staying, 'stay');
+  return staying;
+}
+
+/**
+ * Hands over the nodes that the finished slots have emptied, which would be billed for the rest of the run. After a
+ * crash, the end of the run completes it.
+ */
+export async function handOverEmptied(context: RunContext): Promise<void> {
+  const { kube, journal, say } = context;
+  const { slots } = journal.runSpec;
+  const { slot } = journal.progress;
+  const { drain } = approvalOf(journal.runSpec);
+  const emptied = slots
+    .slice(0, slot)
+    .flatMap((each) => each.emptied)
+    .filter((name) => drain.includes(name));
+  if (emptied.length === 0) return;
+  const nodes = (await listAll(kube, 'Node')).filter(
+    (node) =>
+      emptied.includes(node.metadata?.name ?? '') &&
+      node.spec?.unschedulable &&
+      !isEmptied(node) &&
+      !isTerminating(node),
+  );
+  const { given, left } = await removeNodes(
+    context,
+    nodes.map(({ metadata }) => metadata?.name ?? ''),
+  );
+  if (given.length + left.length === 0) return;
+  await leaveCordoned(context, [...given, ...left]);
+  await liftShields(
+    kube,
+    nodes.filter(({ metadata }) => left.includes(metadata?.name ?? '')),
+  );
+  await recordEvents(context, nodeEvents(given, 'GivenBack', 'removing this empty node'));
+  if (given.length > 0) say(`Removed: ${given.join(', ')}`);
+}
