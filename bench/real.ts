@@ -72,18 +72,18 @@ printRow(
   'Restarts',
   'Seconds Pending',
   'Outages',
-  'Reported / metered saving',
+  'Expected / metered saving',
+  'Nodes gone, reported / metered',
   'Model: bill, restarts, seconds',
 );
 for (const { cluster, side, played, scenario, workLimit, threshold } of rows) {
-  const { restarts, outages, byRestow, pendingSeconds, reported, nodes } = played;
+  const { restarts, outages, byRestow, pendingSeconds, reported, gone = [], nodes } = played;
   const policy = workLimit ? { ...guidedPolicy(autoscaler), workLimit } : undefined;
   const modelled =
     scenario && (await model?.playDay({ ...scenario, tuning: threshold, policy }, () => undefined));
   const own = (count: number) => (workLimit ? ` (${count})` : '');
-  const saving = [reported.reduce((sum, each) => sum + each, 0), nodes.removed - nodes.added].map((each) =>
-    each.toFixed(3),
-  );
+  const against = (amounts: readonly number[], metered: number): string =>
+    workLimit ? `${amounts.reduce((sum, each) => sum + each, 0).toFixed(3)} / ${metered.toFixed(3)}` : '';
   printRow(
     ...[cluster, side, meanBill(played, 0), meanBill(played, Math.max(0, hours - 1))],
     ...[
@@ -91,9 +91,8 @@ for (const { cluster, side, played, scenario, workLimit, threshold } of rows) {
       Math.round(pendingSeconds),
       `${outages}${own(byRestow.outages)}`,
     ],
-    workLimit
-      ? `${saving.join(' / ')}${nodes.cordoned ? ` (${nodes.cordoned.toFixed(3)} cordoned)` : ''}`
-      : '',
+    `${against(reported, nodes.removed - nodes.added)}${nodes.cordoned ? ` (${nodes.cordoned.toFixed(3)} waiting)` : ''}`,
+    against(gone, nodes.removed),
     modelled
       ? `${(modelled.cost / hours).toFixed(3)}, ${modelled.evictions + modelled.moves}, ${modelled.pendingSeconds}`
       : '',

@@ -1,4 +1,4 @@
-import { SHIELDED } from '../../client/execute/names.ts';
+import { EMPTIED, SHIELDED } from '../../client/execute/names.ts';
 import type { Api, List } from '../../test/cluster/api.ts';
 import { ALIVE } from '../../test/cluster/start.ts';
 import { DRAINING, type WatchedNode } from '../week/meter.ts';
@@ -35,7 +35,8 @@ export class Cloud {
       const { taints = [], unschedulable = false } = object.spec;
       const [price, before] = [priceOf(labels), this.#states.get(name)];
       const isLeaving = deletionTimestamp !== undefined || taints.some(({ key }) => DRAINING.includes(key));
-      const state = type === 'DELETED' ? 'gone' : isLeaving ? 'leaving' : unschedulable ? 'cordoned' : 'open';
+      const isClosed = unschedulable || labels?.[EMPTIED] === 'unneeded';
+      const state = type === 'DELETED' ? 'gone' : isLeaving ? 'leaving' : isClosed ? 'cordoned' : 'open';
       // Cluster Autoscaler also cordons, but only a node that is leaving.
       const isCordoned = state === 'cordoned' || (state !== 'open' && before?.isCordoned === true);
       this.#states.set(name, { state, isCordoned, price });

@@ -39,6 +39,8 @@ export interface Playing {
 export interface Played extends Totals {
   /** The saving per hour that each of the agent's runs reported at its end. */
   readonly reported: number[];
+  /** The hourly prices of the nodes that the agent later reported as gone. */
+  readonly gone?: number[];
   readonly nodes: Pick<Cloud, 'removed' | 'added' | 'cordoned'>;
   /** The machine's load average at the end. */
   readonly load: number;
@@ -130,6 +132,7 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
     return {
       ...meter.totals,
       reported: Array.from(ends, ([, amount]) => Number(amount)),
+      gone: Array.from(said.join('\n').matchAll(/Gone: .* priced at (\S+)/g), ([, price]) => Number(price)),
       nodes: { removed, added, cordoned },
       load: loadavg()[2],
     };

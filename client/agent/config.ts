@@ -67,6 +67,7 @@ export const Config = z.strictObject({
     allowUnprotected: z.boolean().optional(),
     movesPerSlot: z.int().min(1).optional(),
     movesPerDay: z.int().min(1).optional(),
+    movesPerReplica: z.int().min(1).optional(),
     windows: z.array(WindowText).optional(),
     soak: DurationText.optional(),
     interval: z

@@ -18,7 +18,7 @@ import { purposeOf, someOf } from '../../src/planning/report/wording.ts';
 import { type Solved, withPermissions } from '../../src/planning/solve-request.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { ClusterState } from '../cluster/source.ts';
-import { isEmptied, isTerminating } from '../execute/nodes/emptied-label.ts';
+import { awaitsRemoval, isTerminating } from '../execute/nodes/emptied-label.ts';
 import { PoolBudgets } from '../execute/nodes/pool-budgets.ts';
 import { embedded } from '../planner/embedded.ts';
 import { around } from './back-off.ts';
@@ -32,6 +32,7 @@ import { type Entries, Ledger } from './ledger.ts';
 import { withCounts, withPeakReserve } from './peaks.ts';
 import { type Figures, figuresOf, publish } from './published.ts';
 import type { Reason } from './reasons.ts';
+import { endedRemovals } from './removals.ts';
 import { dueRoom } from './room.ts';
 import { withExistingNames } from './settings.ts';
 import { StatusWriter } from './status.ts';
@@ -97,17 +98,19 @@ export class PlanningCycle {
     const { options, catalog, spot, arm } = this.#planning;
     const { snapshot } = view;
     const history = await this.#ledger.history();
+    const bill = billOf(snapshot);
+    if (history.order === undefined) await this.#followRemovals(history, view, bill.currency);
     // A service checks its plans against the uploaded snapshot, so there the deployment's options set the reserve.
     const peaks = mode === 'approve' ? {} : withCounts(history.peaks ?? {}, snapshot, at);
     const permitted = withPermissions(withExistingNames(snapshot, options), { catalog, spot, arm });
     const request = withPeakReserve(permitted, peaks);
     const movesToday = await this.#ledger.movedToday();
     const movesPerDay =
-      policy.movesPerDay ?? (mode === 'automatic' ? defaultMovesPerDay(snapshot) : undefined);
+      policy.movesPerDay ??
+      (mode === 'automatic' ? defaultMovesPerDay(snapshot, policy.movesPerReplica) : undefined);
     const movesLeft = (movesPerDay ?? Infinity) - movesToday;
     const { surplus, due, reason } = await this.#decide(request, view, history, movesLeft, at, signal);
     this.#waitEnds = reason.code === 'SurplusWait' ? reason.until : undefined;
-    const bill = billOf(snapshot);
     const bills = await this.#ledger.observe(bill, surplus, at, peaks);
     const floor =
       mode === 'report' ? leftToKarpenter(request).map(({ message }) => `Warning: ${message}`) : [];
@@ -131,6 +134,12 @@ export class PlanningCycle {
     // A run would outdate the report at once, and should start from a fresh reading.
     await this.#publish(figures, this.#reports && reason.code !== 'Running' ? request : undefined, signal);
     return due && { ...due, movesPerDay };
+  }
+
+  async #followRemovals({ removals = [] }: Entries, { seen }: ClusterView, currency: string): Promise<void> {
+    const { names, lines } = endedRemovals(removals, seen.collected.all('Node'), currency);
+    if (names.length > 0) await this.#ledger.forgetRemovals(names);
+    for (const line of lines) this.#say(line);
   }
 
   /** What to do now, and why. A hold forgets the surplus nodes, so they must prove themselves again after it. */
@@ -161,6 +170,12 @@ export class PlanningCycle {
     const budgets = await PoolBudgets.read(this.#kube, seen.collected.all('Node'));
     const blocked = blockedNodes(request.snapshot, budgets.settled);
     const allowed = withoutNodes(around(request, backOffs), [...blocked.keys()]);
+    const paced = async (decided: Decided & { readonly due: Solved }): Promise<Decided> => {
+      const due = await withinBudgets(decided.due, budgets.settled, cached);
+      if (due === decided.due || due.plan.slots.length > 0) return { ...decided, due };
+      const detail = `${decided.reason.detail}, but no plan was found within the NodePools' budgets`;
+      return { reason: { code: 'DisruptionBudget', detail } };
+    };
     const room =
       this.#config.policy.makeRoom &&
       isOpen &&
@@ -170,11 +185,7 @@ export class PlanningCycle {
         { now, waitMs: surplusFor },
         cached,
       ));
-    if (room)
-      return {
-        due: await withinBudgets(room.due, budgets.settled, cached),
-        reason: { code: acting, detail: room.detail },
-      };
+    if (room) return paced({ due: room.due, reason: { code: acting, detail: room.detail } });
     const removal = removalHold(this.#config, seen.collected.all('Node'));
     if (removal) return { reason: removal };
     const { surplus, due, closing } = await decide(allowed, damping, history, now, cached);
@@ -198,12 +209,7 @@ export class PlanningCycle {
       const reason = await closeNodes(this.#kube, closing, seen, allowed, { budgets, until: now + jobWait });
       return { surplus, reason };
     }
-    if (due)
-      return withRise({
-        surplus,
-        due: await withinBudgets(due, budgets.settled, cached),
-        reason: { code: acting, detail },
-      });
+    if (due) return withRise(await paced({ surplus, due, reason: { code: acting, detail } }));
     return {
       surplus,
       reason: {
@@ -228,7 +234,7 @@ export class PlanningCycle {
     // Karpenter may have consolidation off, so the agent tries again to delete its nodes.
     const leaving = seen.collected
       .all('Node')
-      .filter((node) => isTerminating(node) || (emptied === 'cluster-autoscaler' && isEmptied(node)));
+      .filter((node) => isTerminating(node) || (emptied === 'cluster-autoscaler' && awaitsRemoval(node)));
     const least = resolveMinimumSaving(snapshot, { plan: cooldownOverride }, [])?.plan ?? 0;
     return {
       surplusFor,
@@ -285,8 +291,9 @@ async function solve(request: PlanRequest, signal: AbortSignal): Promise<Plan> {
 }
 
 /** A plan that raises the bill is applied only for a purpose, which the reason then names. */
-function withRise(decided: Decided & { readonly due: Solved }): Decided {
+function withRise(decided: Decided): Decided {
   const { due, reason } = decided;
+  if (due === undefined) return decided;
   const rise = money(billOfPlan(due.plan).after) - billToday(due);
   if (rise <= 0n) return decided;
   const purpose = purposeOf(due.plan);
@@ -299,9 +306,9 @@ function digestOf(request: PlanRequest): string {
   return createHash('sha256').update(JSON.stringify(request)).digest('hex');
 }
 
-/** Allows one repacking after the daily peak begins, and one after it ends. */
-function defaultMovesPerDay({ workloads }: Snapshot): number {
-  return Math.max(LEAST_MOVES_PER_DAY, 2 * totalReplicas(workloads));
+/** Two moves per replica allow one repacking after the daily peak begins, and one after it ends. */
+function defaultMovesPerDay({ workloads }: Snapshot, perReplica = 2): number {
+  return Math.max(LEAST_MOVES_PER_DAY, perReplica * totalReplicas(workloads));
 }
 
 function unsupportedLines({ unsupported }: ClusterView): string[] {

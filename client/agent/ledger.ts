@@ -9,6 +9,7 @@ import { NAMESPACE } from '../execute/names.ts';
 import { type BackOff, withFailures, withSuccess } from './back-off.ts';
 import type { Peaks } from './peaks.ts';
 import type { ReasonCode } from './reasons.ts';
+import type { Removal } from './removals.ts';
 import type { Result } from './service.ts';
 
 const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
@@ -48,6 +49,8 @@ export interface Entries extends History {
   /** From the first run on. */
   readonly bills?: BillHistory | undefined;
   readonly order?: Order | undefined;
+  /** The nodes of runs whose removal has no outcome yet. */
+  readonly removals?: readonly Removal[] | undefined;
   /** The number of moves of each recent run, with its start time. */
   readonly moved?: readonly { readonly at: string; readonly moves: number }[] | undefined;
 }
@@ -78,11 +81,18 @@ export class Ledger {
    * @param moves counted against the day's limit before any is made
    * @param bill of the cluster before the run
    */
-  begin(order: Order, moves: number, bill?: Bill): Promise<void> {
+  begin(order: Order, moves: number, bill?: Bill, removals: readonly Removal[] = []): Promise<void> {
     return this.#write((entries) => ({
       ...entries,
       order,
       surplus: undefined,
+      removals: [
+        ...without(
+          entries.removals,
+          removals.map(({ name }) => name),
+        ),
+        ...removals,
+      ],
       moved: [...recent(entries), { at: new Date().toISOString(), moves }],
       bills: entries.bills ?? (bill && startHistory(bill, Date.now())),
     }));
@@ -134,6 +144,10 @@ export class Ledger {
     return latest;
   }
 
+  forgetRemovals(names: readonly string[]): Promise<void> {
+    return this.#write((entries) => ({ ...entries, removals: without(entries.removals, names) }));
+  }
+
   /** Forgets the order. Its result and back-offs go into the same write, so that no crash counts them twice. */
   end(result?: LastPlan['result'], reason?: string, culprits?: readonly Culprit[]): Promise<void> {
     return this.#write(({ order, ...entries }) => {
@@ -183,6 +197,10 @@ export class Ledger {
 
 function read(text: string | undefined): Entries {
   return text === undefined ? {} : JSON.parse(text);
+}
+
+function without(removals: Entries['removals'], names: readonly string[]): Removal[] {
+  return (removals ?? []).filter(({ name }) => !names.includes(name));
 }
 
 function recent({ moved = [] }: Entries): NonNullable<Entries['moved']> {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { countsOf } from '../../src/model/replicas/placement.ts';
+import { countsOf, occupiedNodes } from '../../src/model/replicas/placement.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import { collect } from '../cluster/collect.ts';
@@ -14,7 +14,8 @@ import { Journal, type RunSpec } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
 import { pause } from '../execute/journal/paused.ts';
 import type { Culprit } from '../execute/journal/records.ts';
-import { removeNodes, removeUnused } from '../execute/nodes/remove-nodes.ts';
+import { handOverEmptied } from '../execute/nodes/hand-over.ts';
+import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
 import { SuccessorsRefused } from '../execute/plan/preflight.ts';
 import type { Run } from '../execute/run.ts';
@@ -28,6 +29,7 @@ import type { DuePlan } from './cycle.ts';
 import { holdInRun, holdOf } from './holds.ts';
 import { type LastPlan, Ledger, type Order } from './ledger.ts';
 import { checkedRun } from './preflight.ts';
+import { removalsOf } from './removals.ts';
 import { ClaimLost, type Service } from './service.ts';
 import { recordAgentEvent } from './status.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
@@ -110,10 +112,7 @@ export class Orders {
       await this.#ledger.settle(order.run, 'failed', order.reason ?? done, begun, { culprits });
       await removeUnused(context, undefined);
       // A closed window says nothing against the slots that are done, so their saving is taken.
-      const emptied =
-        order.hold === 'Window' ? runSpec.slots.slice(0, slot).flatMap((each) => each.emptied) : [];
-      const { given } = await removeNodes(context, emptied);
-      if (given.length > 0) context.say(`Removed: ${given.join(', ')}`);
+      if (order.hold === 'Window') await handOverEmptied(context);
       await finish(context);
     });
   }
@@ -140,8 +139,11 @@ export class Orders {
     }
     // Unlike a service, the agent trusts its own list of empty nodes.
     const { idle = [] } = approve(plan, state.snapshot);
-    // Emptied nodes are billed until the run ends, so under churn it leaves its last nodes to the next cycle.
-    const bound = config.terms.emptied && { maxSlots: plan.slots.length + EXTRA_SLOTS };
+    // A run suspends the autoscaler, so under churn it leaves its last nodes, and new ones, to the next cycle.
+    const bound = config.terms.emptied && {
+      maxSlots: plan.slots.length + EXTRA_SLOTS,
+      inUse: [...occupiedNodes(state.snapshot)],
+    };
     const approval = { ...approvalOf(validated.commission), idle, ...bound };
     const runSpec = { ...validated.commission, approval };
     await this.#begin({ plan: 'automatic', claim: 0 }, { ...validated, commission: runSpec }, state);
@@ -219,7 +221,8 @@ export class Orders {
   ): Promise<'begun'> {
     const run = randomBytes(4).toString('hex');
     const order = { ...source, run, places: validated.places };
-    await this.#ledger.begin(order, validated.moves, billOf(snapshot));
+    const removals = removalsOf(approvalOf(validated.commission), snapshot);
+    await this.#ledger.begin(order, validated.moves, billOf(snapshot), removals);
     // Cool down at the start too, because a user may abort the run.
     await this.#coolDown(validated.commission);
     this.#terminal.say(`Plan ${order.plan} started as run ${run}`);
@@ -257,7 +260,12 @@ export class Orders {
       if (await isStopped(this.#kube).catch(() => false)) await this.#cancel(order, STOPPED);
     }, STOP_CHECK_MS);
     try {
-      const hold = (context: RunContext) => this.#hold(order, context);
+      const hold = async (context: RunContext) => {
+        const why = await this.#hold(order, context);
+        if (why === undefined && order.claim === 0 && this.#config.terms.emptied)
+          await handOverEmptied(context);
+        return why;
+      };
       await execute({ ...this.#connection, hold }, this.#terminal, begin, work);
       return 'begun';
     } finally {

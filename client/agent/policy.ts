@@ -23,6 +23,8 @@ export interface Policy {
   readonly movesPerSlot?: number | undefined;
   /** Most replicas that are moved within 24 hours. */
   readonly movesPerDay?: number | undefined;
+  /** In automatic mode without `movesPerDay`, that limit is this multiple of the replicas. */
+  readonly movesPerReplica?: number | undefined;
 }
 
 /**

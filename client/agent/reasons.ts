@@ -18,7 +18,7 @@ export const REMEDIES = {
   AwaitingRemoval: "shorten the Cluster Autoscaler's scale-down-unneeded-time",
   Culprit: 'remove the cause of the failure',
   Cooldown: 'shorten policy.cooldown',
-  MovesPerDay: 'raise policy.movesPerDay',
+  MovesPerDay: 'raise policy.movesPerDay, or without it policy.movesPerReplica',
   NoRemover: "remove them yourself, or set emptied in the agent's configuration",
   NodesChanging: 'wait; after six cycles the run starts anyway',
   MinimumSaving: 'lower policy.minimumSaving',

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { viewCluster } from '../../../client/agent/cluster-view.ts';
 import { agentConfig, type Planning } from '../../../client/agent/config.ts';
 import { PlanningCycle } from '../../../client/agent/cycle.ts';
+import { Ledger } from '../../../client/agent/ledger.ts';
 import { publishedFigures } from '../../../client/agent/published.ts';
 import { agentStatus, statusText } from '../../../client/agent/status.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
@@ -54,13 +55,12 @@ async function cycle(objects: object[], policy = {}, ledger = {}, mode = 'automa
     data: { ledger: JSON.stringify(ledger) },
   });
   const quiet = () => undefined;
-  const due = await new PlanningCycle(store.kube, config, config.planning as Planning, quiet).run(
-    await viewCluster(store.kube, config, quiet),
-    Date.now(),
-    new AbortController().signal,
-  );
+  const said: string[] = [];
+  const due = await new PlanningCycle(store.kube, config, config.planning as Planning, (line) =>
+    said.push(line),
+  ).run(await viewCluster(store.kube, config, quiet), Date.now(), new AbortController().signal);
   const status = await agentStatus(store.kube);
-  return { due, store, text: status ? statusText(status, status.at) : '' };
+  return { due, store, said, text: status ? statusText(status, status.at) : '' };
 }
 
 describe('the status says why nothing happens, and what to change', () => {
@@ -231,6 +231,39 @@ test("slots drain no more nodes than their NodePool's budget allows", async () =
   const slots = async (budget: string) =>
     (await cycle([...objects, pool({ nodes: budget })], { ...NOW, nodesPerSlot: 5 })).due?.plan.slots.length;
   expect([await slots('2'), await slots('1')]).toEqual([1, 2]);
+});
+
+test("no run starts if the NodePool's budget leaves no plan", async () => {
+  const objects = [
+    ...nodes(IN_POOL),
+    ...[...'abc'].flatMap((name) => deployment(name, [name])),
+    pool({ nodes: '1' }),
+  ];
+  const policy = { ...NOW, nodesPerSlot: 5, minimumSaving: '4' };
+  const { due, text } = await cycle(objects, policy, {}, 'automatic', { planning: { maxSlots: 1 } });
+  expect([due, text]).toEqual([undefined, expect.stringContaining('Reason: DisruptionBudget')]);
+});
+
+test.each([
+  [{}, undefined],
+  [{ movesPerReplica: 7 }, ['a']],
+  [{ movesPerReplica: 7, movesPerDay: 20 }, undefined],
+])('after 20 moves of three replicas, the policy %j empties %j', async (policy, expected) => {
+  const moved = [{ at: new Date().toISOString(), moves: 20 }];
+  expect(await emptied(SHOP, { ...NOW, ...policy }, { moved })).toEqual(expected);
+});
+
+test("the log says which of a run's nodes are gone, and the ledger keeps those that still wait", async () => {
+  const waiting = node('d', {}, { labels: { 'restow.dev/emptied': 'true' }, spec: { unschedulable: true } });
+  const removals = [
+    { name: 'x', pricePerHour: '0.1' },
+    { name: 'y', pricePerHour: '0.2' },
+    { name: 'a' },
+    { name: 'd' },
+  ];
+  const { said, store } = await cycle([...SHOP, waiting], {}, { removals });
+  expect(said.slice(0, 2)).toEqual(['Gone: x, y, priced at 0.3 USD an hour', 'Still billed: a']);
+  expect((await new Ledger(store.kube).history()).removals).toEqual([{ name: 'd' }]);
 });
 
 test.each([

@@ -2,11 +2,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The policy that the agent guide's command for automatic mode sets beside an autoscaler. */
-export function guidedPolicy(autoscaler: 'karpenter' | 'cluster-autoscaler'): Record<string, string> {
+export function guidedPolicy(
+  autoscaler: 'karpenter' | 'cluster-autoscaler',
+): Record<string, string | number> {
   const guide = readFileSync(join(import.meta.dirname, '../../../docs/guides/agent.md'), 'utf8');
   const command = /## Automatic mode.*?```sh\n(.*?)```/s.exec(guide)?.[1] ?? '';
-  const own = autoscaler === 'karpenter' ? command : command.replace(/karpenter\.enabled.*/, '');
+  const own = autoscaler === 'karpenter' ? command : command.replace(/karpenter\.enabled.*/s, '');
   return Object.fromEntries(
-    Array.from(own.matchAll(/policy\.(\w+)=([^,\s]+)/g), ([, key, value]) => [key, value]),
+    Array.from(own.matchAll(/policy\.(\w+)=([^,\s]+)/g), ([, key, value]) => [
+      key,
+      /^\d+$/.test(value) ? Number(value) : value,
+    ]),
   );
 }
