@@ -9,6 +9,7 @@ import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { variantText } from '../../src/model/replicas/variants.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import type { Score } from '../../src/solver/levels.ts';
+import { stored } from './brute-force-store.ts';
 
 /**
  * Every placement that any plan can reach, by trying all slots. What a slot may do is decided by the checker alone, on
@@ -49,12 +50,16 @@ interface Visit {
   path: Slot[];
 }
 
+export function reachable(given: Snapshot, latencyIn: LatencyMode, options: Options = {}): Reached[] {
+  return stored([given, latencyIn, options], () => enumerate(given, latencyIn, options));
+}
+
 /**
  * Breadth first by slots. A replica moves once, so who has moved can be read off the placement; and what a
  * slot may do depends on the start, the placement before it and the moves in it, so of all ways to a placement a
  * shortest is enough.
  */
-export function reachable(given: Snapshot, latencyIn: LatencyMode, options: Options = {}): Reached[] {
+function enumerate(given: Snapshot, latencyIn: LatencyMode, options: Options): Reached[] {
   const snapshot = withOpenable(given, options.openable);
   const check = prepareCheck(
     given,
