@@ -262,9 +262,9 @@ export class Orders {
     try {
       const hold = async (context: RunContext) => {
         const why = await this.#hold(order, context);
-        if (why === undefined && order.claim === 0 && this.#config.terms.emptied)
-          await handOverEmptied(context);
-        return why;
+        if (why !== undefined || order.claim > 0 || !this.#config.terms.emptied) return why;
+        // A deletion takes time, and counts against the budget that the next slot needs.
+        return (await handOverEmptied(context)) ? this.#hold(order, context) : undefined;
       };
       await execute({ ...this.#connection, hold }, this.#terminal, begin, work);
       return 'begun';

@@ -3,7 +3,7 @@ import type { Node } from 'kubernetes-types/core/v1';
 import { formatMoney, money } from '../../src/model/decimal.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { someOf } from '../../src/planning/report/wording.ts';
-import { awaitsRemoval, isTerminating } from '../execute/nodes/emptied-label.ts';
+import { awaitsRemoval, isOverdue, isTerminating } from '../execute/nodes/emptied-label.ts';
 import { nodeNamed } from '../execute/observe/nodes.ts';
 import type { Approval } from '../execute/plan/approval.ts';
 
@@ -24,7 +24,9 @@ export function endedRemovals(
   const { gone = [], staying = [] } = Object.groupBy(removals, ({ name }) => {
     const node = nodeNamed(nodes, name);
     if (node === undefined) return 'gone';
-    return isTerminating(node) || awaitsRemoval(node) ? 'waiting' : 'staying';
+    return (isTerminating(node) || awaitsRemoval(node)) && !isOverdue(node, Date.now())
+      ? 'waiting'
+      : 'staying';
   });
   const line = (outcome: string, some: readonly Removal[]): string[] => {
     const total = some.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);

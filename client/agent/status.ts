@@ -10,7 +10,14 @@ import type { Kube } from '../cluster/kube.ts';
 import { microTime } from '../execute/journal/lease-object.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import { labelledNodes } from '../execute/nodes/emptied.ts';
-import { hasOutstayed, isClosing, isEmptied, isTerminating } from '../execute/nodes/emptied-label.ts';
+import {
+  hasOutstayed,
+  isClosing,
+  isEmptied,
+  isOverdue,
+  isTerminating,
+  isUnneeded,
+} from '../execute/nodes/emptied-label.ts';
 import type { BackOff } from './back-off.ts';
 import type { AgentConfig, Mode } from './config.ts';
 import { type LastPlan, Ledger } from './ledger.ts';
@@ -32,6 +39,10 @@ export interface AgentStatus extends Stored {
   readonly backOffs: readonly BackOff[];
   /** The nodes that the agent has left cordoned. */
   readonly cordoned: readonly string[];
+  /** The emptied nodes that are no longer cordoned, because Cluster Autoscaler has found them unneeded. */
+  readonly unneeded?: readonly string[];
+  /** The emptied nodes whose removal has begun, and is overdue. */
+  readonly stuck?: readonly string[];
   /** The nodes that are cordoned until their Jobs end. */
   readonly closing?: readonly string[];
   /** The nodes that were reopened because nothing removed them. */
@@ -95,10 +106,11 @@ export async function agentStatus(kube: Kube): Promise<AgentStatus | undefined> 
   if (!status) return undefined;
   const stored: Stored = JSON.parse(status);
   const { last, backOffs = [] } = await new Ledger(kube).history();
-  const nodes = ((await labelledNodes(kube).catch(throwUnless(403))) ?? []).filter(
-    (node) => !isTerminating(node),
+  const { leaving = [], staying = [] } = Object.groupBy(
+    (await labelledNodes(kube).catch(throwUnless(403))) ?? [],
+    (node) => (isTerminating(node) ? 'leaving' : 'staying'),
   );
-  const named = (test: (node: Node) => boolean) =>
+  const named = (test: (node: Node) => boolean, nodes = staying) =>
     nodes.filter(test).map(({ metadata }) => metadata?.name ?? '');
   return {
     ...stored,
@@ -106,6 +118,8 @@ export async function agentStatus(kube: Kube): Promise<AgentStatus | undefined> 
     last,
     backOffs: backOffs.filter(({ until }) => until > Date.now()),
     cordoned: named(isEmptied),
+    unneeded: named(isUnneeded),
+    stuck: named((node) => isOverdue(node, Date.now()), leaving),
     closing: named(isClosing),
     outstayed: named((node) => hasOutstayed(node)),
   };
@@ -115,18 +129,31 @@ export async function agentStatus(kube: Kube): Promise<AgentStatus | undefined> 
 const OVERDUE_MS = 10 * 60_000;
 
 export function statusText(
-  { mode, at, interval, reason, remedy, last, backOffs, cordoned, closing = [], outstayed = [] }: AgentStatus,
+  {
+    mode,
+    at,
+    interval,
+    reason,
+    remedy,
+    last,
+    backOffs,
+    cordoned,
+    unneeded = [],
+    stuck = [],
+    closing = [],
+    outstayed = [],
+  }: AgentStatus,
   now: number,
 ): string {
   const due = Math.min(at + interval, (reason.code === 'SurplusWait' && reason.until) || Infinity);
   const next = `plans again in ${durationText(due - now)}`;
   const end = reason.until === undefined ? '' : `; the wait ends in ${durationText(reason.until - now)}`;
-  const isOverdue = now - at > interval + OVERDUE_MS;
+  const isLate = now - at > interval + OVERDUE_MS;
   const lines = [
     `Agent: ${mode} mode, as of ${durationText(now - at)} ago`,
     `Reason: ${reason.code}: ${reason.detail}`,
     reason.code !== 'Running' &&
-      (isOverdue
+      (isLate
         ? 'Next: the agent is overdue; see kubectl -n restow-system logs deployment/restow-agent'
         : `Next: ${next}${end}`),
     remedy && `To change it: ${remedy}`,
@@ -137,6 +164,8 @@ export function statusText(
         `Backing off: ${kind === 'plan' ? 'all plans' : `${kind} ${name}`} for ${durationText(until - now)}, after ${counted(failures, 'failures')}: ${why}`,
     ),
     cordoned.length > 0 && `Empty, cordoned and billed: ${someOf(cordoned)}`,
+    unneeded.length > 0 && `Left to the Cluster Autoscaler, and billed: ${someOf(unneeded)}`,
+    stuck.length > 0 && `Still being removed after policy.removalTimeout: ${someOf(stuck)}`,
     closing.length > 0 && `Cordoned until their Jobs end: ${someOf(closing)}`,
     outstayed.length > 0 && `Not removed in time, so reopened and kept for now: ${someOf(outstayed)}`,
   ];

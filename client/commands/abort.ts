@@ -36,8 +36,11 @@ ${EXECUTION_HELP}`,
       await removeUnused(context, await cleanupCommand(context.journal, values, terminal, kube.title));
       const emptied = await finish(context);
       terminal.say(`Ended after ${progress.slot} of ${runSpec.slots.length} slots`);
-      if (emptied.length > 0)
-        terminal.say(`Empty and cordoned, ready for you to remove: ${emptied.join(', ')}`);
+      const next =
+        runSpec.terms?.emptied === 'cluster-autoscaler'
+          ? 'left to the Cluster Autoscaler'
+          : 'ready for you to remove';
+      if (emptied.length > 0) terminal.say(`Empty and cordoned, ${next}: ${emptied.join(', ')}`);
     });
   },
 };

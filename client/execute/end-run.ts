@@ -80,12 +80,24 @@ export async function endRun(
   );
   if (!approval.room?.isGoal) say(saving);
   if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
-  if (leftCordoned.length > 0)
-    say(`Empty and cordoned, and billed until ${whoRemoves(runPolicy)} them: ${leftCordoned.join(', ')}`);
+  const idle = [...new Set(approval.idle).difference(new Set(occupied))];
+  for (const line of stillBilled(leftCordoned, idle, runPolicy)) say(line);
 }
 
-function whoRemoves({ emptied }: RunPolicy): string {
-  return emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
+/** @param idle the nodes that were empty before the run, which only a node remover touches */
+function stillBilled(
+  cordoned: readonly string[],
+  idle: readonly string[],
+  { emptied = 'none' }: RunPolicy,
+): string[] {
+  const who = emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
+  const lines =
+    cordoned.length > 0 ? [`Empty and cordoned, and billed until ${who} them: ${cordoned.join(', ')}`] : [];
+  if (emptied !== 'none') return lines;
+  if (idle.length > 0) lines.push(`Empty before the run, and billed until ${who} them: ${idle.join(', ')}`);
+  return lines.length > 0
+    ? [...lines, "Next: remove these machines from their node groups with your cloud's tools"]
+    : [];
 }
 
 /** A saving is achieved only when the emptied nodes are gone. */

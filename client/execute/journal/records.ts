@@ -65,7 +65,7 @@ export interface Progress {
   /** Whether the run is being rolled back. */
   readonly isBack?: boolean;
   readonly isCommitted?: boolean;
-  /** Set as the run ends: the nodes that stay cordoned, and may already have lost the run's annotation. */
+  /** The nodes that the run has left cordoned or handed over. They may already have lost the run's annotation. */
   readonly unmarked?: readonly string[];
   /** The name of the `CommandLog` that records which node removal commands have run. */
   readonly claims?: string | undefined;

@@ -7,6 +7,7 @@ import { listAll, objectPath } from '../../cluster/resources.ts';
 import { annotate, annotationPath, setAnnotation } from '../act/annotate.ts';
 import { ROOM } from '../names.ts';
 import { getNode } from '../observe/nodes.ts';
+import { isTerminating, managesCordon } from './emptied-label.ts';
 
 /**
  * Annotations that keep autoscalers from removing an emptied node during the run, which would prevent a rollback.
@@ -99,7 +100,7 @@ export async function cordonedBy(kube: Kube, run: string, names?: readonly strin
     .filter((name) => names?.includes(name) ?? true);
 }
 
-/** Uncordons nodes that lost the run's annotation when it began to end. Skips schedulable and deleted nodes. */
+/** Uncordons nodes that have lost the run's annotation. Skips those that are leaving, and the cordons of others. */
 export async function reopen(kube: Kube, names: readonly string[]): Promise<void> {
   const path = '/spec/unschedulable';
   const patch: PatchOperation[] = [
@@ -107,12 +108,14 @@ export async function reopen(kube: Kube, names: readonly string[]): Promise<void
     { op: 'remove', path },
   ];
   await Promise.all(
-    names.map((name) =>
-      kube
+    names.map(async (name) => {
+      const node = await getNode(kube, name);
+      if (node === undefined || isTerminating(node) || !managesCordon(node)) return;
+      await kube
         .patch(objectPath('Node', '', name), patch)
         .then(() => awaitTaintRemoval(kube, name))
-        .catch(throwUnlessOutdated),
-    ),
+        .catch(throwUnlessOutdated);
+    }),
   );
 }
 

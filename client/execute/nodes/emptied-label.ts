@@ -52,7 +52,7 @@ export function isEmptied(node: Node): boolean {
 }
 
 export function isUnneeded(node: Node): boolean {
-  return stateOf(node) === 'unneeded' && !node.spec?.unschedulable && isDeletionCandidate(node);
+  return stateOf(node) === 'unneeded' && !node.spec?.unschedulable;
 }
 
 export function awaitsRemoval(node: Node): boolean {
@@ -67,15 +67,14 @@ export function hasOutstayed(node: Node, now = Date.now()): boolean {
   return stateOf(node) === 'outstayed' && !isOverdue(node, now);
 }
 
-/** Whoever uncordons a node and cordons it again becomes the field's manager. */
 export function isOurCordon(node: Node): boolean {
-  const { metadata, spec } = node;
+  return ['true', 'closing'].includes(stateOf(node) ?? '') && managesCordon(node);
+}
+
+/** Whoever uncordons a node and cordons it again becomes the field's manager. */
+export function managesCordon({ metadata, spec }: Node): boolean {
   const managers = (metadata?.managedFields ?? []).filter(({ fieldsV1 }) =>
     JSON.stringify(fieldsV1 ?? {}).includes('"f:unschedulable"'),
   );
-  return (
-    spec?.unschedulable === true &&
-    ['true', 'closing'].includes(stateOf(node) ?? '') &&
-    managers.every(({ manager }) => manager === 'kubectl-restow')
-  );
+  return spec?.unschedulable === true && managers.every(({ manager }) => manager === 'kubectl-restow');
 }

@@ -2,12 +2,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { UNTIL } from '../../../src/kubernetes/pins/annotations.ts';
+import { isDaemonPod } from '../../../src/kubernetes/pods/daemons.ts';
 import { throwUnless, throwUnlessDenied, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
 import { listAll, listPath, objectPath } from '../../cluster/resources.ts';
 import { EMPTIED } from '../names.ts';
 import { getNode } from '../observe/nodes.ts';
-import { moveOf, podsWithoutNode } from '../observe/pods.ts';
+import { isLive, moveOf, podsWithoutNode } from '../observe/pods.ts';
 import {
   awaitsRemoval,
   hasOutstayed,
@@ -17,6 +18,7 @@ import {
   isOurCordon,
   isOverdue,
   isTerminating,
+  isUnneeded,
   labelPatch,
   stateOf,
 } from './emptied-label.ts';
@@ -103,7 +105,13 @@ export async function reopenEmptied(kube: Kube, say: (line: string) => void): Pr
 
 /** Ends a state whose time or cause is over. @returns whether the node keeps our cordon */
 async function updateState(kube: Kube, node: Node, say: (line: string) => void): Promise<boolean> {
-  if (!awaitsRemoval(node) && !isClosing(node)) {
+  const { name } = node.metadata ?? {};
+  // The autoscaler also takes its taint off an empty node that it cannot remove, whose time must still run out.
+  const isInUse =
+    isUnneeded(node) &&
+    !isDeletionCandidate(node) &&
+    (await listAll(kube, 'Pod', `spec.nodeName=${name}`)).some((pod) => isLive(pod) && !isDaemonPod(pod));
+  if (isInUse || !(awaitsRemoval(node) || isClosing(node))) {
     if (!hasOutstayed(node, kube.now)) await patchUnchanged(kube, node, labelPatch(node, undefined));
     return false;
   }
@@ -115,7 +123,8 @@ async function updateState(kube: Kube, node: Node, say: (line: string) => void):
   const until = Date.parse(node.metadata?.annotations?.[UNTIL] ?? '');
   if (!until || !isEmptied(node) || !isDeletionCandidate(node)) return isOurCordon(node);
   // Behind a cordon, a pod that needs the node would be Pending long enough for the autoscaler to buy another.
-  await patchUnchanged(kube, node, [setCordon(false), ...labelPatch(node, 'unneeded', until)]);
+  if (await patchUnchanged(kube, node, [setCordon(false), ...labelPatch(node, 'unneeded', until)]))
+    say(`Uncordoned ${name}: the Cluster Autoscaler has tainted it as unneeded`);
   return false;
 }
 

@@ -1,7 +1,7 @@
 /** Gives a run's emptied nodes to whatever removes them. */
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
-import { EMPTIED } from '../names.ts';
+import { EMPTIED, SHIELDED } from '../names.ts';
 import { approvalOf } from '../plan/approval.ts';
 import { nodeEvents, recordEvents } from '../status/events.ts';
 import { cordonedBy, uncordon } from './cordon.ts';
@@ -49,10 +49,11 @@ export async function leaveCordoned(
 }
 
 /**
- * Hands over the nodes that the finished slots have emptied, which would be billed for the rest of the run. After a
- * crash, the end of the run completes it.
+ * Hands over the nodes that the finished slots have emptied, which would be billed for the rest of the run. It can
+ * be repeated after a crash.
+ * @returns whether there were any
  */
-export async function handOverEmptied(context: RunContext): Promise<void> {
+export async function handOverEmptied(context: RunContext): Promise<boolean> {
   const { kube, journal, say } = context;
   const { slots } = journal.runSpec;
   const { slot } = journal.progress;
@@ -61,19 +62,19 @@ export async function handOverEmptied(context: RunContext): Promise<void> {
     .slice(0, slot)
     .flatMap((each) => each.emptied)
     .filter((name) => drain.includes(name));
-  if (emptied.length === 0) return;
+  if (emptied.length === 0) return false;
   const nodes = (await listAll(kube, 'Node')).filter(
     (node) =>
       emptied.includes(node.metadata?.name ?? '') &&
       node.spec?.unschedulable &&
-      !isEmptied(node) &&
+      (!isEmptied(node) || SHIELDED in (node.metadata?.annotations ?? {})) &&
       !isTerminating(node),
   );
   const { given, left } = await removeNodes(
     context,
     nodes.map(({ metadata }) => metadata?.name ?? ''),
   );
-  if (given.length + left.length === 0) return;
+  if (given.length + left.length === 0) return false;
   await leaveCordoned(context, [...given, ...left]);
   await liftShields(
     kube,
@@ -81,4 +82,5 @@ export async function handOverEmptied(context: RunContext): Promise<void> {
   );
   await recordEvents(context, nodeEvents(given, 'GivenBack', 'removing this empty node'));
   if (given.length > 0) say(`Removed: ${given.join(', ')}`);
+  return true;
 }

@@ -15,7 +15,7 @@ import { approvalOf, type RunSlot } from '../plan/approval.ts';
 import { commandLogOf, runForNode } from './command.ts';
 import { cordon, uncordon } from './cordon.ts';
 import { unmarkEmptied } from './emptied.ts';
-import { isUnneeded } from './emptied-label.ts';
+import { hasOutstayed, isUnneeded } from './emptied-label.ts';
 import { claimName, NODE_CLAIMS } from './karpenter.ts';
 import { findOpened } from './open-nodes.ts';
 import { awaitBudgets } from './pool-budgets.ts';
@@ -57,7 +57,10 @@ export async function removeNodes(context: Context, names: readonly string[]): P
   const podsByNode = Map.groupBy(collected.all('Pod'), ({ spec }) => spec?.nodeName);
   // The minimums are read again, because one may have been raised since the plan was made.
   const pools = [...(limits?.pools ?? []), ...(await currentMinimums(kube, collected, context.say))];
-  const retained = new Map([
+  const { unmarked = [] } = journal.progress;
+  const outstayed = unmarked.filter((name) => hasOutstayed(nodeNamed(remaining, name) ?? {}, kube.now));
+  const retained = new Map<string, string>([
+    ...outstayed.map((name) => [name, 'it was not removed in time'] as const),
     ...(limits?.keep?.nodes ?? []).map((name) => [name, 'the plan keeps it'] as const),
     ...snapshot.nodes.flatMap(({ name, removable, removableReason }) =>
       removable === false ? [[name, `it must be kept (${removableReason})`] as const] : [],

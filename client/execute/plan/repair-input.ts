@@ -53,7 +53,7 @@ const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not
 export function repairInputOf(
   state: ClusterState,
   runSpec: RunSpec,
-  { slot, moved = 0, opened = {} }: Pick<Progress, 'slot' | 'moved' | 'opened'>,
+  { slot, moved = 0, opened = {}, unmarked = [] }: Pick<Progress, 'slot' | 'moved' | 'opened' | 'unmarked'>,
   capabilities: Capabilities,
   undone = 0,
 ): RepairInput {
@@ -88,6 +88,8 @@ export function repairInputOf(
     TEMPORARY.has(reason) || (reason === 'disruption-budget' && isSettling);
   const pinned = new Map<string, Blocker>();
   const blockers = nodeBlockers(state, approval, drain);
+  for (const node of drain.filter((name) => unmarked.includes(name)))
+    blockers.set(node, { why: 'it is in use again', isTemporary: false });
   const reasons = Map.groupBy(state.immovable, ({ workload }) => workload);
   for (const each of restricted.workloads) {
     const workload = workloadKey(each);

@@ -266,6 +266,26 @@ test("the log says which of a run's nodes are gone, and the ledger keeps those t
   expect((await new Ledger(store.kube).history()).removals).toEqual([{ name: 'd' }]);
 });
 
+test('the status names unneeded nodes, and a removal that is stuck', async () => {
+  const stuck = node(
+    'd',
+    {},
+    {
+      labels: { 'restow.dev/emptied': 'true' },
+      annotations: { 'restow.dev/until': '2026-01-01T00:00:00Z' },
+      spec: { taints: [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }] },
+    },
+  );
+  const unneeded = node('e', {}, { labels: { 'restow.dev/emptied': 'unneeded' } });
+  const { said, text } = await cycle(
+    [...SHOP, stuck, unneeded],
+    {},
+    { removals: [{ name: 'd' }, { name: 'e' }] },
+  );
+  expect(said[0]).toBe('Still billed: d');
+  expect(text).toMatch(/and billed: e\nStill being removed.*: d\n/);
+});
+
 test.each([
   ['Unknown', 0, 'UnreadyNodes'],
   ['False', HOUR, 'UnreadyNodes'],

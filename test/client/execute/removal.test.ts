@@ -6,7 +6,7 @@ import { read } from '../../../client/cluster/source.ts';
 import type { RunContext } from '../../../client/execute/context.ts';
 import { endRun } from '../../../client/execute/end-run.ts';
 import { Journal, type RunSpec } from '../../../client/execute/journal/journal.ts';
-import { cordon } from '../../../client/execute/nodes/cordon.ts';
+import { cordon, reopen } from '../../../client/execute/nodes/cordon.ts';
 import { closeNode, reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
 import { handOverEmptied } from '../../../client/execute/nodes/hand-over.ts';
 import { PoolBudgets } from '../../../client/execute/nodes/pool-budgets.ts';
@@ -163,9 +163,11 @@ describe("Cluster Autoscaler's soft taint", () => {
     expect((await statesAfter(30, store))[0]).toBe('open outstayed');
   });
 
-  test('ends the wait when it is taken off', async () => {
+  test('ends the wait when it is taken off a node that pods use', async () => {
     const store = await tainted();
     store.put({ ...store.all<Node>('nodes')[0], spec: {} });
+    expect((await statesAfter(1, store))[0]).toBe('open unneeded');
+    store.put(pod('new', 'a'));
     expect((await statesAfter(1, store))[0]).toBe('open');
   });
 });
@@ -198,6 +200,13 @@ describe('after the first of two slots', () => {
     expect(states(store)).toEqual(['cordoned true', 'open']);
   });
 
+  test('a node that outstays its time during the run is not cordoned again', async () => {
+    const { store, context } = await halfway(AUTOSCALER, ...NODES.slice(0, 2));
+    await statesAfter(31, store);
+    await endRun(context);
+    expect(states(store)).toEqual(['open outstayed', 'cordoned true']);
+  });
+
   const finalizers = ['karpenter.sh/termination'];
   const managed = [...'ab'].map((name) => ({ ...node(name), metadata: { name, finalizers } }));
 
@@ -213,6 +222,28 @@ describe('after the first of two slots', () => {
     const { store } = await halfway('karpenter', ...managed, pod('new', 'a'));
     expect(store.all('nodes').filter(({ metadata }) => metadata?.deletionTimestamp)).toEqual([]);
   });
+});
+
+test("a rollback lifts neither a person's cordon nor that of a leaving node", async () => {
+  const managedFields = [{ manager: 'kubectl', fieldsV1: { 'f:spec': { 'f:unschedulable': {} } } }];
+  const all = [
+    { name: 'a' },
+    { name: 'b', managedFields },
+    { name: 'c', deletionTimestamp: '2026-01-01T00:00:00Z' },
+  ];
+  const store = new MemoryKube(
+    ...all.map((metadata) => ({ ...node(metadata.name), metadata, spec: { unschedulable: true } })),
+  );
+  await reopen(store.kube, [...'abc']);
+  expect(states(store)).toEqual(['open', 'cordoned', 'cordoned']);
+});
+
+test('without a remover, the end of a run also names the nodes that were empty before', async () => {
+  const spec = runSpec({}, ['a']);
+  Object.assign(spec.approval ?? {}, { idle: ['b', 'c'] });
+  expect((await ended(new MemoryKube(...NODES, pod('new', 'c')), spec)).said).toMatch(
+    /them: a\nEmpty before.*: b\nNext: remove/,
+  );
 });
 
 test('a node that is closed for its Jobs reopens in time, unless a run has emptied it', async () => {
