@@ -19,7 +19,7 @@ export interface ReserveDemand {
   readonly rescheduled: readonly boolean[];
   /**
    * By node: the workloads that its loss leaves with a Pending pod before the plan. A new node has
-   * those of all nodes, so that it can replace any of them.
+   * those that are exempt wherever they run, so that it can replace their nodes.
    */
   readonly exempt: ReadonlyMap<number, ReadonlySet<number>>;
 }
@@ -39,9 +39,12 @@ export function reserveDemand(indexed: IndexedSnapshot, options: ReserveOptions)
   const exempt = before.nodesInUse
     .filter((node) => losable[node])
     .map((node) => [node, workloadsOf(before.pendingAfterLoss(node))] as const);
-  const anywhere = new Set(exempt.flatMap(([, some]) => [...some]));
+  const exemptOn = new Map(exempt);
+  const isExemptEverywhere = (w: number): boolean =>
+    workloads[w].counts.every(({ node }) => exemptOn.get(node)?.has(w) ?? true);
+  const everywhere = new Set(exempt.flatMap(([, some]) => [...some]).filter(isExemptEverywhere));
   const inherited = nodes.flatMap(({ hosted, billedWhenEmpty }, node) =>
-    hosted === 0 && !billedWhenEmpty && losable[node] ? [[node, anywhere] as const] : [],
+    hosted === 0 && !billedWhenEmpty && losable[node] ? [[node, everywhere] as const] : [],
   );
   return {
     rollouts: rollouts ? before.rolling.filter((w) => isCovered(w) && before.canSurge(w)) : [],
