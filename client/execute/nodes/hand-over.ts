@@ -2,7 +2,7 @@
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
 import { EMPTIED, SHIELDED } from '../names.ts';
-import { approvalOf } from '../plan/approval.ts';
+import { approvalOf, movesOf } from '../plan/approval.ts';
 import { nodeEvents, recordEvents } from '../status/events.ts';
 import { cordonedBy, uncordon } from './cordon.ts';
 import { labelledNodes, markEmptied } from './emptied.ts';
@@ -56,12 +56,11 @@ export async function leaveCordoned(
 export async function handOverEmptied(context: RunContext): Promise<boolean> {
   const { kube, journal, say } = context;
   const { slots } = journal.runSpec;
-  const { slot } = journal.progress;
+  const { slot, skipped = {} } = journal.progress;
   const { drain } = approvalOf(journal.runSpec);
-  const emptied = slots
-    .slice(0, slot)
-    .flatMap((each) => each.emptied)
-    .filter((name) => drain.includes(name));
+  // A repair within a slot can drop a node from its `emptied`, so the remaining moves decide.
+  const involved = new Set(movesOf(slots.slice(slot)).flatMap(({ from, to }) => [from, to]));
+  const emptied = drain.filter((name) => !involved.has(name) && !Object.hasOwn(skipped, name));
   if (emptied.length === 0) return false;
   const nodes = (await listAll(kube, 'Node')).filter(
     (node) =>

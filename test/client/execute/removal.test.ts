@@ -14,6 +14,7 @@ import { foreignNodes } from '../../../client/execute/nodes/removers.ts';
 import { poolsOf, shield } from '../../../client/execute/nodes/shield.ts';
 import { preflight } from '../../../client/execute/plan/preflight.ts';
 import { prune } from '../../../src/kubernetes/input/prune.ts';
+import type { Move } from '../../../src/model/plan.ts';
 import { controller, node, pod } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
@@ -175,7 +176,7 @@ describe("Cluster Autoscaler's soft taint", () => {
 describe('after the first of two slots', () => {
   async function halfway(emptied: RunPolicy['emptied'], ...objects: object[]) {
     const store = new MemoryKube(...objects);
-    const slots = [...'ab'].map((name) => ({ moves: [], emptied: [name] }));
+    const slots = [...'ab'].map((from) => ({ moves: [{ from, to: 'c' } as Move], emptied: [] }));
     const spec = { ...runSpec({ emptied }, ['a', 'b']), slots };
     const journal = await Journal.begin(store.kube, spec, { run: 'run', epoch: 1, slot: 1 });
     const lines: string[] = [];
