@@ -7,7 +7,7 @@ import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
 import { type ClusterState, read } from '../cluster/source.ts';
 import type { RunContext } from '../execute/context.ts';
-import { endRun } from '../execute/end-run.ts';
+import { endRun, savingSoFar } from '../execute/end-run.ts';
 import { execute, takeOverJournal } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
 import { Journal, type RunSpec } from '../execute/journal/journal.ts';
@@ -113,6 +113,8 @@ export class Orders {
       await removeUnused(context, undefined);
       // A closed window says nothing against the slots that are done, so their saving is taken.
       if (order.hold === 'Window') await handOverEmptied(context);
+      context.say(`Incomplete: ${slot} of ${runSpec.slots.length} slots`);
+      context.say(await savingSoFar(context));
       await finish(context);
     });
   }

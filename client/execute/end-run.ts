@@ -45,10 +45,7 @@ export async function endRun(
     kept,
     needed,
   } = await removeNodes(context, [...approval.drain, ...idleNodes(approval, runPolicy)]);
-  const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
-  const occupied = [...podsByNode].flatMap(([node, pods]) =>
-    !approval.drain.includes(node) && occupiedReason(journal, pods) ? [node] : [],
-  );
+  const occupied = (await nodesInUse(context)).filter((node) => !approval.drain.includes(node));
   // These include the nodes that went earlier in the run, or before a crash.
   const leaving = [
     ...new Set([...removed, ...leftCordoned, ...approval.drain.filter((node) => !kept.has(node))]),
@@ -82,6 +79,17 @@ export async function endRun(
   if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
   const idle = [...new Set(approval.idle).difference(new Set(occupied))];
   for (const line of stillBilled(leftCordoned, idle, runPolicy)) say(line);
+}
+
+async function nodesInUse({ kube, journal }: RunContext): Promise<string[]> {
+  const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
+  return [...podsByNode].flatMap(([node, pods]) => (occupiedReason(journal, pods) ? [node] : []));
+}
+
+/** The saving of a run that ends early, which may have added nodes and emptied none. */
+export async function savingSoFar(context: RunContext): Promise<string> {
+  const { runSpec, progress } = context.journal;
+  return savingText(approvalOf(runSpec), plannedNames(await nodesInUse(context), progress), 'expected');
 }
 
 /** @param idle the nodes that were empty before the run, which only a node remover touches */

@@ -34,16 +34,17 @@ for (const seed of values.without ? [] : seeds) {
 }
 // Beside Karpenter's default, a few hours differ by chance, so here it waits for half an hour.
 const ORDINARY = [
-  { autoscaler: 'karpenter', hours: 0.75, tuning: 30 },
-  { autoscaler: 'cluster-autoscaler', hours: 2 },
+  { autoscaler: 'karpenter', hours: 0.75, tuning: 30, seed: seeds[0] },
+  { autoscaler: 'cluster-autoscaler', hours: 2, seed: seeds[0] },
+  { autoscaler: 'cluster-autoscaler', hours: 2, seed: seeds[0] + 1 },
 ] as const;
 for (const peer of values.without ? [] : ORDINARY) {
-  const scenario = { seed: seeds[0], nodes: 12, fixed: 3, ...peer };
+  const scenario = { nodes: 12, fixed: 3, ...peer };
   const alone = await playDay(scenario, log);
   const both = await playDay({ ...scenario, policy: guidedPolicy(peer.autoscaler) }, log);
   const ratio = both.cost / alone.cost;
   tell(
-    ratio < 1 && both.runs > 0 && both.ownOutages === 0 && both.cordonMinutes <= 60,
+    ratio < 1 && both.runs > 0 && both.misreported === 0 && both.ownOutages === 0 && both.cordonMinutes <= 60,
     `an ordinary cluster beside ${peer.autoscaler} costs ${ratio.toFixed(3)} times as much: ${JSON.stringify(both)}`,
   );
 }

@@ -4,7 +4,7 @@ import type { RunPolicy } from '../../../client/between/run-policy.ts';
 import { collect } from '../../../client/cluster/collect.ts';
 import { read } from '../../../client/cluster/source.ts';
 import type { RunContext } from '../../../client/execute/context.ts';
-import { endRun } from '../../../client/execute/end-run.ts';
+import { endRun, savingSoFar } from '../../../client/execute/end-run.ts';
 import { Journal, type RunSpec } from '../../../client/execute/journal/journal.ts';
 import { cordon, reopen } from '../../../client/execute/nodes/cordon.ts';
 import { closeNode, reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
@@ -217,6 +217,12 @@ describe('after the first of two slots', () => {
     await endRun(context);
     expect(lines.join()).toMatch(/2 expected, with 2 of 2 nodes,Removed: b$/);
     expect(states(store)).toEqual(['cordoned true', 'cordoned true']);
+  });
+
+  test('a run that ends here reports the nodes that it has added', async () => {
+    const { context } = await halfway('karpenter', ...managed, pod('old', 'b'), pod('moved', 'c'));
+    Object.assign(context.journal.runSpec.approval?.saving ?? {}, { prices: { a: '1', b: '4', c: '3' } });
+    expect(await savingSoFar(context)).toContain('2 USD promised, -2 expected, with 1 of 2 nodes');
   });
 
   test('a node with a new pod stays', async () => {
