@@ -174,7 +174,7 @@ describe("Cluster Autoscaler's soft taint", () => {
 });
 
 describe('after the first of two slots', () => {
-  async function halfway(emptied: RunPolicy['emptied'], ...objects: object[]) {
+  async function halfway(emptied: 'karpenter' | typeof AUTOSCALER, ...objects: object[]) {
     const store = new MemoryKube(...objects);
     const slots = [...'ab'].map((from) => ({ moves: [{ from, to: 'c' } as Move], emptied: [] }));
     const spec = { ...runSpec({ emptied }, ['a', 'b']), slots };
