@@ -11,7 +11,7 @@ import { type Played, play } from './real/play.ts';
 const { values } = readFlags(process.argv.slice(2), {
   // The path of a Cluster Autoscaler with the kwok provider. Without it, Karpenter runs.
   'cluster-autoscaler': { type: 'string' },
-  clusters: { type: 'string', default: 'ordinary:7112:12,ordinary:7116:16:3' },
+  clusters: { type: 'string', default: 'ordinary:8112:12,ordinary:8116:16:3' },
   // A number after a side's name repeats its run. The sides of a cluster run together.
   sides: { type: 'string', default: 'alone,restow' },
   hours: { type: 'string', default: '2' },
