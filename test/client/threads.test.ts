@@ -6,7 +6,7 @@ import objects from '../../examples/cluster/objects.json' with { type: 'json' };
 
 test('a report on threads has the bytes of one on a single thread', { timeout: 300_000 }, async () => {
   const { snapshot } = toSnapshot(objects, { estimatePrices: true });
-  const request = { snapshot, options: { workLimit: 20_000 } };
+  const request = { snapshot, options: {} };
   const first = { request, plan: await embedded.plan(request) };
   const report = await localReport(first, 2);
   expect(report.steps.filter(({ plan }) => plan).length).toBeGreaterThan(1);
