@@ -9,12 +9,18 @@ module.enableCompileCache();
 // A checkout runs its source. An installed package has only the bundle.
 const source = new URL('../client/kubectl-restow.ts', import.meta.url);
 if (existsSync(source)) {
+  const packages = new Map();
   // The source names its modules by their exact paths. Looking each up on disk takes a third of the start.
   module.registerHooks({
-    resolve: (specifier, context, next) =>
-      specifier.startsWith('.') && specifier.endsWith('.ts')
-        ? { url: new URL(specifier, context.parentURL).href, format: 'module-typescript', shortCircuit: true }
-        : next(specifier, context),
+    resolve(specifier, context, next) {
+      if (specifier.startsWith('.') && specifier.endsWith('.ts')) {
+        const url = new URL(specifier, context.parentURL).href;
+        return { url, format: 'module-typescript', shortCircuit: true };
+      }
+      if (!context.parentURL?.endsWith('.ts') || specifier.startsWith('.')) return next(specifier, context);
+      if (!packages.has(specifier)) packages.set(specifier, next(specifier, context));
+      return { ...packages.get(specifier), shortCircuit: true };
+    },
   });
   import(source.href);
 } else import('../dist/package/main.mjs');

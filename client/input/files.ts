@@ -2,7 +2,6 @@ import { closeSync, createReadStream, fstatSync, openSync, readdirSync, readSync
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
-import { extract } from 'tar-stream';
 import { ByteBudget, type Bytes, decode, decompressed, peek } from '../../src/input/bytes.ts';
 import { parseDocument } from '../../src/input/documents.ts';
 import { INPUT_LIMITS, MIB, ReadError } from '../../src/input/read-error.ts';
@@ -69,7 +68,7 @@ export function dataFilesIn(folder: string): string[] {
 }
 
 async function visitArchive(archive: string, bytes: Bytes, budget: ByteBudget, visit: Visit): Promise<void> {
-  const entries = extract();
+  const entries = (await import('tar-stream')).extract();
   const source = Readable.from(bytes, { objectMode: false });
   source.on('error', (error) => entries.destroy(error)).pipe(entries as unknown as NodeJS.WritableStream);
   try {
