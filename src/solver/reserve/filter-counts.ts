@@ -1,14 +1,18 @@
 import type { PodFilter, Reserve } from '../../model/problem/reserve-form.ts';
 import { MOST_ZONES, podsOf, type ReservedProblem } from './scenarios.ts';
 
+/** An array is faster than maps, but its memory grows with workloads times hosts. */
+const MOST_CELLS = 250_000;
+
 /** Counts pods per topology domain, and applies kube-scheduler's filters about other pods. */
 export class FilterCounts {
   readonly #reserve: Reserve;
   readonly #nodes: readonly number[];
   readonly #talliesOf: readonly (readonly number[])[];
-  /** Pods per zone, [tally * MOST_ZONES + zone]. */
-  readonly #inZone: Int32Array;
-  /** Pods per domain where there are many domains, without zeros, [tally]. */
+  /** Pods per domain, [start[tally] + domain]. */
+  readonly #counts: Int32Array;
+  readonly #start: Int32Array;
+  /** Pods per domain without zeros, for the tallies that have no room in `counts`, [tally]. */
   readonly #sparse: (Map<number, number> | undefined)[];
   /** The domains that have a pod, [tally]. */
   readonly #occupied: Int32Array;
@@ -16,13 +20,19 @@ export class FilterCounts {
 
   /** @param nodes those that exist; call `forgetDomains` after changing them */
   constructor(problem: ReservedProblem, nodes: readonly number[]) {
-    const { talliesOf, zonings } = podsOf(problem);
+    const { talliesOf, domains } = podsOf(problem);
     const { tallies } = problem.reserve;
     this.#reserve = problem.reserve;
     this.#nodes = nodes;
     this.#talliesOf = talliesOf;
-    this.#inZone = new Int32Array(tallies.length * MOST_ZONES);
-    this.#sparse = tallies.map(({ domainOf }) => (zonings.includes(domainOf) ? undefined : new Map()));
+    this.#start = new Int32Array(tallies.length + 1);
+    this.#sparse = tallies.map(({ domainOf }, tally) => {
+      const cells = domains.get(domainOf) as number;
+      const isDense = cells <= MOST_ZONES || this.#start[tally] + cells <= MOST_CELLS;
+      this.#start[tally + 1] = this.#start[tally] + (isDense ? cells : 0);
+      return isDense ? undefined : new Map();
+    });
+    this.#counts = new Int32Array(this.#start[tallies.length]);
     this.#occupied = new Int32Array(tallies.length);
   }
 
@@ -40,7 +50,7 @@ export class FilterCounts {
       const sum = this.#countIn(tally, domain) + count;
       if (sum === 0 || sum === count) this.#occupied[tally] += count;
       const sparse = this.#sparse[tally];
-      if (!sparse) this.#inZone[tally * MOST_ZONES + domain] = sum;
+      if (!sparse) this.#counts[this.#start[tally] + domain] = sum;
       else if (sum > 0) sparse.set(domain, sum);
       else sparse.delete(domain);
     }
@@ -56,7 +66,7 @@ export class FilterCounts {
   #countIn(tally: number, domain: number): number {
     if (domain < 0) return 0;
     const sparse = this.#sparse[tally];
-    return sparse ? (sparse.get(domain) ?? 0) : this.#inZone[tally * MOST_ZONES + domain];
+    return sparse ? (sparse.get(domain) ?? 0) : this.#counts[this.#start[tally] + domain];
   }
 
   #passes(filter: PodFilter, node: number): boolean {
@@ -72,8 +82,8 @@ export class FilterCounts {
     if (this.#occupied[tally] < domains || domains < filter.minDomains) return false;
     const sparse = this.#sparse[tally];
     if (sparse) return sparse.values().every((count) => count >= needed);
-    for (let at = tally * MOST_ZONES; at < (tally + 1) * MOST_ZONES; at++)
-      if (this.#inZone[at] > 0 && this.#inZone[at] < needed) return false;
+    for (let at = this.#start[tally]; at < this.#start[tally + 1]; at++)
+      if (this.#counts[at] > 0 && this.#counts[at] < needed) return false;
     return true;
   }
 

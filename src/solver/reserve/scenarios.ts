@@ -40,7 +40,9 @@ export interface Pods {
   readonly growth: Scenario;
   /** The tallies that count a workload, [workload]. */
   readonly talliesOf: readonly (readonly number[])[];
-  /** The topologies of the pods' rules that have few domains, such as zones. */
+  /** The number of domains in each topology of the pods' rules. */
+  readonly domains: ReadonlyMap<Int32Array, number>;
+  /** The topologies that have few domains, such as zones. */
   readonly zonings: readonly Int32Array[];
   /** 1 / the mean request of a replica; 0 for peaks and ports, [resource]. */
   readonly weight: Float64Array;
@@ -70,7 +72,8 @@ export function podsOf(problem: ReservedProblem): Pods {
     return reach;
   };
   const maps = new Set(reserve.tallies.map(({ domainOf }) => domainOf));
-  const zonings = [...maps].filter((domainOf) => domainOf.every((domain) => domain < MOST_ZONES));
+  const domains = new Map([...maps].map((map) => [map, map.reduce((a, b) => Math.max(a, b + 1), 0)]));
+  const zonings = [...domains].flatMap(([map, count]) => (count <= MOST_ZONES ? [map] : []));
   const templates = reserve.allowedTemplate.map((allowed, workload): Pod => {
     const shares = weight
       .slice(0, problem.requested)
@@ -105,6 +108,7 @@ export function podsOf(problem: ReservedProblem): Pods {
     ),
     growth: { lost: -1, pods: reserve.growth.map((w) => templates[w]).sort(bySize) },
     talliesOf,
+    domains,
     zonings,
     weight,
     ranking: reserve.capacity.map((amount, at) =>
