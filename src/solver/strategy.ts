@@ -43,6 +43,8 @@ export interface StepResult {
   best: Schedule;
   /** For a strategy that moves to a given placement: the moves that `best` lacks, sorted by workload and nodes. */
   missing?: readonly Missing[];
+  /** Under a limit on types: unchecked moves with too many of them, which promise more than `best`. */
+  mix?: Schedule;
   /** Valid lower bounds, one per level of the objective (`levels.ts`), in money units or counts. */
   bounds: number[];
   done: boolean;

@@ -150,8 +150,9 @@ async function tryStep(
 export function briefly({ request, plan }: Solved): PlanRequest {
   const { snapshot, options } = withoutEarlier(request);
   const replicas = totalReplicas(snapshot.workloads);
-  // A limit on types needs a second search, after that of a free mix.
-  const least = (BRIEF_WORK.base + BRIEF_WORK.perReplica * replicas) * (options.typesPerGroup ? 2 : 1);
+  const usual = BRIEF_WORK.base + BRIEF_WORK.perReplica * replicas;
+  // A limit on types first needs the bound of a free mix.
+  const least = usual + (options.typesPerGroup ? BRIEF_WORK.base : 0);
   const workLimit = Math.min(
     options.workLimit ?? DEFAULT_WORK_LIMIT,
     Math.max(least, Math.round(plan.work * BRIEF_WORK.share)),

@@ -1,9 +1,11 @@
+import type { Schedule } from '../../model/problem.ts';
 import { spareNodes } from '../end-state.ts';
 import { evaluate, hasPlacementCosts, type Score } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
 import { Rng } from '../rng.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { EMPTY_SCHEDULE, toSchedule } from '../schedule.ts';
 import { Meter, type Task } from '../task.ts';
+import { keepsLimit } from '../type-limit/choose.ts';
 import type { Context, StageEnd } from './context.ts';
 import { Assignment } from './locations/assignment.ts';
 import type { Cells } from './locations/cells.ts';
@@ -18,7 +20,7 @@ import { Packing, type PackingOptions } from './packing/packing.ts';
 import { unlock } from './packing/unlock.ts';
 import { reserveGuesses } from './selection/guesses.ts';
 import { NodeChoice } from './selection/node-choice.ts';
-import { type Attempts, guidingAlpha, isRefining, offer, type State } from './state.ts';
+import { type Attempts, guidingAlpha, isRefining, offer, type State, withoutSurcharges } from './state.ts';
 import { steeringFor } from './steering.ts';
 import { chooseScope, chooseTarget, learn, type Scope } from './target.ts';
 import { FINAL_RULES, HURRIED, inTurn, ORDERING_ROUNDS, SMALL, VARIATION } from './tuning.ts';
@@ -73,6 +75,8 @@ function* attempt(context: Context, state: State, scope: Scope): Task<void> {
   const packing = new Packing(problem, context.replicas, random, options, start);
   const cutoff = packing.value + before - weigh(evaluate(problem, start), alpha);
   const isPromising = yield* setNodes(context, state, scope, packing, target);
+  state.mix = excessMix(context, packing);
+  if (state.mix) return;
   const exchanges = exchangesFor(context, scope);
   const isPacked =
     !isPromising ||
@@ -89,12 +93,7 @@ function* attempt(context: Context, state: State, scope: Scope): Task<void> {
   }
   if (!isPacked && options.evictions === 'direct') attempts.isTight = true;
   const gain = before - weigh(scoreOf(problem, state.best), alpha);
-  learn(
-    scope,
-    target,
-    isPacked,
-    gain > PROGRESS * (problem.surcharge > 0 ? before % problem.surcharge : before),
-  );
+  learn(scope, target, isPacked, gain > PROGRESS * withoutSurcharges(problem, before));
   state.random = random.state;
 }
 
@@ -123,6 +122,19 @@ function* setNodes(
   }
   if (target) yield* moveTo(context, attempts, packing, target);
   return true;
+}
+
+/** The moves of a packing that opens more types than the limit allows. Annealing it would be wasted. */
+function excessMix(
+  { problem, replicas, isRelaxation }: Context,
+  { visitors }: Packing,
+): Schedule | undefined {
+  if (!problem.typeLimit || !isRelaxation) return undefined;
+  const rows = visitors.flatMap((some, node) =>
+    some.map((one) => [replicas.group[one], node, 1, 1] as const),
+  );
+  const mix = toSchedule(rows);
+  return keepsLimit(problem.typeLimit, mix) ? undefined : mix;
 }
 
 function exchangesFor({ problem, cells }: Context, { pool, attempts }: Scope): number {

@@ -74,6 +74,7 @@ async function step(
     proved: isProved(levelsOf(problem, scoreOf(problem, best)), state.bounds),
     binding: state.binding ?? bindingOf(problem, weights, value, true),
     work: spent,
+    ...(state.mix && { mix: state.mix }),
     ...(state.engineFailed !== undefined && { engineFailed: state.engineFailed }),
   };
 }

@@ -35,7 +35,7 @@ export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   if (isFresh) own.attempts[0].margin = Math.max(own.attempts[0].margin, last.attempts[0].margin);
   const [before, gap] = [own.best, gapOf(problem, state)];
   yield* packStage(relaxed, own);
-  Object.assign(state, { random: own.random, relaxed: { ...own, cuts: [] } });
+  Object.assign(state, { random: own.random, mix: own.mix, relaxed: { ...own, cuts: [] } });
   if (own.best !== before) yield* offerWithSpares(context, state, own.best);
   const isIdle = gap - gapOf(problem, state) < FINAL_RULES.leastGain;
   const isTight = !isCheap && gapOf(relaxed.problem, { ...own, bounds: state.bounds }) < FINAL_RULES.tightGap;

@@ -17,7 +17,8 @@ export function startState(problem: Problem): State {
   const meter = new Meter();
   complete(meter.run(resume(problem, state)));
   if (state.best.length > 0) state.kept = state.best;
-  else complete(meter.run(greedyPlan(problem, state)));
+  // An earlier plan without a gap may never have had a full search.
+  if (!state.kept || !problem.from?.gapPpm) complete(meter.run(greedyPlan(problem, state)));
   return { ...state, owed: Math.ceil(meter.spent) };
 }
 
@@ -50,9 +51,9 @@ function isSettled(problem: Problem, { best, bounds, isProverDone }: State): boo
 }
 
 /** Whether the repaired earlier plan is about as close to its bound as the result of the last full search was. */
-function isKeptGoodEnough({ problem, phases, isExhaustive }: Context, state: State): boolean {
+function isKeptGoodEnough({ problem, phases }: Context, state: State): boolean {
   const hasBound = state.phase > phases.findIndex(({ name }) => name === 'bound');
-  if (!problem.from || !state.kept || !hasBound || isExhaustive) return false;
+  if (!problem.from || !state.kept || !hasBound) return false;
   return !needsFullSearch(problem.from, gapOf(problem, { ...state, best: state.kept }));
 }
 
@@ -62,7 +63,7 @@ function skipUnwanted(context: Context, state: State): boolean {
   const gap = gapOf(problem, state);
   if (isKeptGoodEnough(context, state)) return false;
   // Such a plan only suggests the types for the next search (`type-limit`), which also takes over the bound.
-  const hasTooManyTypes = !keepsLimit(problem.typeLimit, state.best);
+  const hasTooManyTypes = !keepsLimit(problem.typeLimit, state.mix ?? state.best);
   for (; state.phase < phases.length; endPhase(state)) {
     const { share, leastGap = 0, isBounding } = phases[state.phase];
     if (hasTooManyTypes && !isBounding) continue;

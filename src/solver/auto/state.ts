@@ -40,6 +40,8 @@ export interface State {
   prospects?: readonly Prospect[] | undefined;
   /** With the option `from`: the earlier plan after its repair. */
   kept?: Schedule;
+  /** Moves onto a choice of nodes with too many types. They are not packed, and only suggest the types to keep. */
+  mix?: Schedule | undefined;
   /** The pipeline on the problem without new nodes. */
   floor?: State | undefined;
   /** What the phase `swap` has learned. */
@@ -138,13 +140,15 @@ export function raiseBounds(state: State, bounds: readonly number[]): void {
   state.bounds = state.bounds.map((bound, level) => Math.max(bound, bounds[level]));
 }
 
-/**
- * The relative gap of the first level that more search could close. No bound counts held nodes, so they are left out.
- * Surcharges for unmet demands would dwarf it, so they are not in its base.
- */
+/** The relative gap of the first level that more search could close. No bound counts held nodes, so they are left out. */
 export function gapOf(problem: Problem, { best, bounds, leastUnheld = Infinity }: State): number {
   const value = Math.min(levelsOf(problem, scoreOf(problem, best))[0], leastUnheld);
-  return (value - bounds[0]) / Math.max(1, problem.surcharge > 0 ? value % problem.surcharge : value);
+  return (value - bounds[0]) / Math.max(1, withoutSurcharges(problem, value));
+}
+
+/** The base of a relative gain or gap. Surcharges for unmet demands would dwarf it. */
+export function withoutSurcharges({ surcharge }: Problem, value: number): number {
+  return surcharge > 0 ? value % surcharge : value;
 }
 
 /** Under final rules, a new choice of nodes seldom beats a fair plan for a large problem. Only that plan is improved. */

@@ -4,6 +4,9 @@ import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
 import { rowsOf, type ScheduleRow } from '../schedule.ts';
 import { sum } from '../sum.ts';
 
+/** A reserve for node loss takes about this many nodes, which speaks for the smaller of two types with one unit price. */
+const SPARE_NODES = 2.5;
+
 /** Positions in `TypeLimit.groups`, [group]. */
 export type Types = readonly (readonly number[])[];
 
@@ -33,8 +36,12 @@ export function rankedTypes(problem: Problem, limit: TypeLimit, mix: Schedule): 
     const members = new Set(types.flat());
     const rows = [...rowsOf(mix)].filter(([, target]) => members.has(target));
     const byLocation = Map.groupBy(rows, ([, target]) => problem.location[target]);
-    const costs = types.map((nodes) =>
-      sum(Array.from(byLocation, ([location, some]) => costOn(problem, nodes, location, some))),
+    const spares = (node: number): number =>
+      rows.length > 0 && problem.reserve?.losable[node] ? SPARE_NODES * problem.bill[node] : 0;
+    const costs = types.map(
+      (nodes) =>
+        sum(Array.from(byLocation, ([location, some]) => costOn(problem, nodes, location, some))) +
+        spares(nodes[0]),
     );
     const ranked = [...types.keys()].sort((a, b) => costs[a] - costs[b]);
     // Further types must complement the first, as those of the mix do.

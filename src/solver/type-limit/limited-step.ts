@@ -61,19 +61,17 @@ async function stepWithMix(
   const spent = before?.work ?? 0;
   let pause = mixWork(problem);
   while (pause <= spent) pause *= 2;
-  const found = await step(problem, before?.state, Math.min(units, pause - spent));
+  const { mix, ...found } = await step(problem, before?.state, Math.min(units, pause - spent));
   const isDue = found.done || found.work >= pause;
-  if (keepsLimit(limit, found.best))
-    return { ...found, typeSearch: isDue ? { ...search, kept: [...found.best] } : search };
+  const isAllowed = keepsLimit(limit, found.best);
+  const best = isAllowed ? found.best : Int32Array.from(search.kept);
+  const typeSearch = isDue ? { ...search, kept: [...best] } : search;
+  if (isAllowed && (!mix || found.proved)) return { ...found, typeSearch };
   // The later bounds are about the plans that are best in a free mix.
-  const bounds = [found.bounds[0], ...trivialBounds(problem).slice(1)];
-  const run = { ...judged(problem, found, Int32Array.from(search.kept), bounds), typeSearch: search };
-  if (!isDue) return run;
-  return {
-    ...run,
-    state: NO_STATE,
-    typeSearch: { ...search, ranked: rankedTypes(problem, limit, found.best) },
-  };
+  const run = judged(problem, found, best, [found.bounds[0], ...trivialBounds(problem).slice(1)]);
+  if (!isDue) return { ...run, typeSearch };
+  const ranked = rankedTypes(problem, limit, mix && isAllowed ? mix : found.best);
+  return { ...run, state: NO_STATE, typeSearch: { ...typeSearch, ranked } };
 }
 
 async function stepWithChosen(

@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { DEFAULT_WORK_LIMIT, type Options } from '../../src/model/options.ts';
+import type { TypeLimit } from '../../src/model/problem/type-limit.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { decodeRun, encodeRun } from '../../src/solver/run-state.ts';
+import { nextStep, type Run, runStrategy } from '../../src/solver/run-strategy.ts';
+import { toSchedule } from '../../src/solver/schedule.ts';
+import { prepare } from '../../src/solver/solve.ts';
+import { rankedTypes } from '../../src/solver/type-limit/choose.ts';
+import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../generate/fleet.ts';
+
+const engine = createEngine(loadHighsNode);
+const names = Array.from({ length: 32 }, (_, i) => `old-${i}`);
+const snapshot: Snapshot = {
+  nodes: names.map((name) => ({ name, pricePerHour: 30, allocatable: { cpu: 8 } })),
+  workloads: names.map((name, i) => ({
+    name,
+    requests: { cpu: '500m' },
+    replicas: { [name]: i < 28 ? 5 : 4 },
+  })),
+};
+// Larger types are a little cheaper per core.
+const options: Options = {
+  reserve: { nodeLoss: true },
+  typesPerGroup: 1,
+  openable: [4, 6, 8, 16].map((cpu) => ({
+    name: `cores-${cpu}`,
+    count: 30,
+    pricePerHour: `${cpu}.1`,
+    allocatable: { cpu },
+    labels: { 'node.kubernetes.io/instance-type': `cores-${cpu}` },
+  })),
+};
+
+test('a reserve for node loss makes a smaller type the best, although it costs more per core', async () => {
+  const bestWith = async (reserve: Options['reserve']) => {
+    const { problem } = await prepare(snapshot, { ...options, reserve }, 'test');
+    const limit = problem.typeLimit as TypeLimit;
+    const [types] = limit.groups;
+    const mix = toSchedule(Array.from(problem.groupCount, (count, group) => [group, types[0][0], 1, count]));
+    return problem.nodeNames[types[rankedTypes(problem, limit, mix)[0][0]][0]];
+  };
+  expect(await bestWith('none')).toBe('cores-16-new-1');
+  expect(await bestWith(options.reserve)).toBe('cores-4-new-1');
+});
+
+test('a search that is stored after every short step chooses the same types', async () => {
+  const openable = catalogOf(machineTypes(2), 5);
+  const { problem, strategy } = await prepare(
+    fleetSnapshot(drawFleet(30, 1)),
+    { ...options, openable },
+    'test',
+  );
+  let run: Run | undefined;
+  while (!run?.done)
+    run = decodeRun(encodeRun(await nextStep(problem, strategy, DEFAULT_WORK_LIMIT, engine, run, 40_000)));
+  const whole = await runStrategy(problem, strategy, DEFAULT_WORK_LIMIT, engine);
+  expect(run.typeSearch?.ranked).toHaveLength(1);
+  expect([run.best, run.work]).toEqual([whole.schedule, whole.work]);
+});
