@@ -2,6 +2,8 @@ import type { Move } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 
 export type GroupMove = readonly [group: number, target: number];
+/** Whether a move is to stay as it is. */
+export type IsFixed = (...move: GroupMove) => boolean;
 
 /** Translates a named move. Undefined if its target is gone, or its workload has no movable replica on the source. */
 export function groupFinder(

@@ -24,7 +24,7 @@ import { billWarnings } from '../model/warnings/bill.ts';
 import { deviceWarnings } from '../model/warnings/devices.ts';
 import { stressWarnings } from '../model/warnings/stress.ts';
 import { warningsOf } from '../model/warnings/warnings.ts';
-import { followsEarlier } from './auto/resume.ts';
+import { earlierMovesIn } from './auto/resume.ts';
 import { catalogProblem, MANY_REPLICAS } from './auto/selection/catalog.ts';
 import { balanced } from './balance/balance.ts';
 import { billOfEnd, endStateOf, endStateWith, scoreOfEnd } from './end-state.ts';
@@ -208,12 +208,12 @@ export function draft({ canonical, resolved, identity, problem: whole }: Prepare
     ...deviceWarnings(canonical),
   ];
   // The earlier plan was balanced already, and its moves are to stay.
-  const isKept = problem.from && followsEarlier(problem, outcome.schedule);
+  const isFixed = earlierMovesIn(problem, outcome.schedule);
   const plan = toPlan(
     problem,
     canonical,
     resolved,
-    withPlaces(problem, resolved, isKept ? outcome : balanced(problem, canonical, resolved, outcome)),
+    withPlaces(problem, resolved, balanced(problem, canonical, resolved, outcome, isFixed)),
     warnings,
     identity,
   );

@@ -44,6 +44,47 @@ test('a new pod on a node that the plan empties moves too, and the other moves s
   expect(routesOf(plan).intersection(routesOf(earlier)).size).toBeGreaterThan(0.9 * routesOf(earlier).size);
 });
 
+test("a work limit, such as the agent's, does not force a full search", async () => {
+  const plan = await planOf(snapshot, { reserve, from, workLimit: 5_000_000 });
+  expect(plan.slots).toEqual(earlier.slots);
+  expect(plan.work).toBeLessThan(earlier.work / 5);
+});
+
+test('a drain keeps the earlier moves, and also empties a node that they fill', async () => {
+  const drained = (nodes: string[]) => planOf(snapshot, { reserve, from, drain: { nodes } });
+  expect((await drained(from.emptied?.slice(0, 1) ?? [])).slots).toEqual(earlier.slots);
+  const { to } = from.moves[0];
+  const plan = await drained([to]);
+  expect(plan.slots.flatMap(({ emptied }) => emptied)).toContain(to);
+  expect(startFrom(plan).gapPpm).toBeGreaterThan(0);
+});
+
+test('the moves that a repair adds keep a soft spread', async () => {
+  const host = 'kubernetes.io/hostname';
+  const labels = { app: 'new' };
+  const apart = { maxSkew: 1, topologyKey: host, labelSelector: { matchLabels: labels } };
+  const nodes = ['a', 'b', 'c'].map((name) => ({
+    name,
+    pricePerHour: 1,
+    allocatable: { cpu: 8 },
+    labels: { [host]: name },
+  }));
+  const workloads: Snapshot['workloads'] = [
+    { name: 'fixed', requests: { cpu: 1 }, replicas: { b: 2, c: 1 }, movable: false },
+    { name: 'old', requests: { cpu: 1 }, replicas: { a: 2 } },
+    {
+      name: 'new',
+      labels,
+      requests: { cpu: 1 },
+      replicas: { a: 2 },
+      topologySpreadConstraints: [{ ...apart, whenUnsatisfiable: 'ScheduleAnyway' }],
+    },
+  ];
+  const move = { workload: 'old', from: 'a', to: 'b', slot: 1 };
+  const { placement } = await planOf({ nodes, workloads }, { from: { moves: [move, move], emptied: ['a'] } });
+  expect(placement.slice(1).map((each) => each.nodes)).toEqual([{ b: 1, c: 1 }, { b: 2 }]);
+});
+
 test('a clearly better plan replaces a poor one', async () => {
   const poor = await planOf(snapshot, { maxMoves: 25, workLimit: 5000 });
   const plan = await planOf(snapshot, { from: startFrom(poor), workLimit: 20_000 });

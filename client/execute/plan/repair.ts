@@ -1,16 +1,15 @@
 /** Repairs the rest of a plan after the cluster has drifted from it. The checker validates every result. */
 
 import { money } from '../../../src/model/decimal.ts';
+import { startFrom } from '../../../src/model/options/from.ts';
 import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
-import { workloadKey } from '../../../src/model/snapshot.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import type { Violation } from '../../../src/model/violation.ts';
 import { embedded } from '../../planner/embedded.ts';
 import { podKey } from '../observe/lookup.ts';
 import { afterSlots, movesOf, type RunSlot, withoutPods } from './approval.ts';
-import { pinReplicas } from './capabilities.ts';
 import type { Blocker, RepairInput } from './repair-input.ts';
 import { withinReserve } from './reserve.ts';
 import { placementOf } from './run-spec.ts';
@@ -35,6 +34,8 @@ export interface Repaired {
 
 /** About half a second for each search, well within a lease renewal. */
 const WORK_LIMIT = 500_000;
+/** Approved moves stay even if fewer would do. This may grow to nearly 100 %, which only a node that stays exceeds. */
+const ANY_GAP_PPM = 840_000;
 
 /** Keeps as much of the plan as still holds, and finds moves for whatever else is on the nodes to empty. */
 export async function repair(input: RepairInput): Promise<Repaired> {
@@ -81,7 +82,7 @@ export async function repair(input: RepairInput): Promise<Repaired> {
 }
 
 /**
- * Tries the valid part of the plan with further moves, and a new plan. Returns the cheapest result, which may
+ * Tries what is left of the plan, and the solver's repair of it. Returns the cheapest result, which may
  * be no moves, and the nodes that could be emptied but for the reserve.
  */
 async function searchRepair(
@@ -91,11 +92,10 @@ async function searchRepair(
   const { drain, required = [], saving } = input.approval;
   // Moving pods off a node that stays would disrupt them for nothing.
   const kept = withoutPods(plannedSlots, (move) => blockers.has(move.from) || pinned.has(podKey(move)));
-  const base = isValid(input, kept) ? kept : await reachablePart(input, kept);
-  if (drain.length === 0) return { slots: base };
-  const candidates = [await withDrain(input, base)];
-  if (base.length > 0 && unemptiedNodes(input, candidates[0]).length > 0)
-    candidates.push(await withDrain(input, []));
+  const holds = isValid(input, kept);
+  if (drain.length === 0) return { slots: holds ? kept : await reachablePart(input, kept) };
+  const candidates = holds ? [kept] : [];
+  if (!holds || unemptiedNodes(input, kept).length > 0) candidates.push(await drainFrom(input, kept));
   const reserved = new Set<string>();
   const safe = candidates.map((candidate) => {
     const slots = withoutUselessMoves(input, candidate);
@@ -123,55 +123,47 @@ async function reachablePart(input: RepairInput, slots: readonly RunSlot[]): Pro
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
   const possible = withoutPods(slots, ({ to }) => !nodes.has(to));
   const target = placementOf(movesOf(possible), afterSlots(snapshot, possible));
-  return target.length === 0 ? [] : extend(input, [], { strategy: 'target', target });
+  return target.length === 0 ? [] : solved(input, { strategy: 'target', target });
 }
 
-/** Appends moves that empty the nodes which `base` leaves in use. */
-async function withDrain(input: RepairInput, base: readonly RunSlot[]): Promise<readonly RunSlot[]> {
-  const nodes = unemptiedNodes(input, base);
-  if (nodes.length === 0) return base;
-  const keep = [...inUseAfter(input, base)].filter((node) => !nodes.includes(node));
-  return extend(input, base, { drain: { nodes }, keep: { nodes: keep } });
+/** Slots that empty the nodes, with as many of the given moves as still hold: the solver's option `from`. */
+async function drainFrom(input: RepairInput, slots: readonly RunSlot[]): Promise<readonly RunSlot[]> {
+  const nodes = unemptiedNodes(input, []);
+  if (nodes.length === 0) return [];
+  const keep = [...occupiedNodes(input.snapshot)].filter((node) => !nodes.includes(node));
+  const from = { moves: startFrom({ slots }).moves, emptied: nodes, gapPpm: ANY_GAP_PPM };
+  return solved(input, { drain: { nodes }, keep: { nodes: keep }, from });
 }
 
-/** Appends what the solver finds for the cluster as it is after `base`. */
-async function extend(
-  input: RepairInput,
-  base: readonly RunSlot[],
-  goal: Options,
-): Promise<readonly RunSlot[]> {
+/** What the solver finds within the run's allowance. No moves, if the checker refuses that. */
+async function solved(input: RepairInput, goal: Options): Promise<readonly RunSlot[]> {
   const { options, approval, movesLeft, slotsLeft, plannedSlots } = input;
-  if (base.length >= (slotsLeft ?? Infinity)) return base;
-  const moved = new Set(movesOf(base).map(podKey));
-  const after = pinReplicas(afterSlots(input.snapshot, base), (workload, { name }) =>
-    moved.has(podKey({ workload: workloadKey(workload), replica: name })) ? 'already moved' : undefined,
-  );
+  if (slotsLeft === 0) return [];
   const closed = new Set(goal.drain ? approval.drain : []);
   const snapshot = {
-    ...after,
-    nodes: after.nodes.map((node) => (closed.has(node.name) ? { ...node, unschedulable: true } : node)),
+    ...input.snapshot,
+    nodes: input.snapshot.nodes.map((node) =>
+      closed.has(node.name) ? { ...node, unschedulable: true } : node,
+    ),
   };
   const limits = {
-    maxMoves: Math.min(movesLeft - movesOf(base).length, 1_000_000),
-    ...(slotsLeft !== undefined && { maxSlots: slotsLeft - base.length }),
-    ...(!isReplicatedOnly(options) && {
-      maxDowntime: Math.max(0, downtimeOf(plannedSlots) - downtimeOf(base)),
-    }),
+    maxMoves: Math.min(movesLeft, 1_000_000),
+    ...(slotsLeft !== undefined && { maxSlots: slotsLeft }),
+    ...(!isReplicatedOnly(options) && { maxDowntime: downtimeOf(plannedSlots) }),
     workLimit: WORK_LIMIT,
   };
   const budgets = { ...approval.limits?.budgets };
   // The solver treats the half-moved cluster as the start, and would preserve a spread that the run itself
   // created.
-  const isHalfway = base.length > 0 || input.start().moves.length > 0;
+  const isHalfway = input.start().moves.length > 0;
   for (const relaxed of isHalfway ? [{ keepSpread: false }, {}] : [{}]) {
-    const plan = await embedded.plan({
+    const { slots } = await embedded.plan({
       snapshot,
       options: { ...options, ...limits, budgets, ...relaxed, ...goal },
     });
-    const slots = [...base, ...plan.slots];
     if (isValid(input, slots)) return slots;
   }
-  return base;
+  return [];
 }
 
 /** Drops the moves off nodes that stay in use anyway, if the rest is still valid. */

@@ -127,7 +127,7 @@ export function resolveChoices(snapshot: Snapshot, given: Choices, movable: numb
     bandwidthHeadroom: given.bandwidthHeadroom || undefined,
     target: resolveTarget(given.target ?? []),
     // The other questions have one right answer, whatever was planned before.
-    from: given.drain?.nodes.length || given.repair || given.makeRoom ? undefined : resolveFrom(given.from),
+    from: given.repair || given.makeRoom ? undefined : resolveFrom(given.from),
   } satisfies { [Name in keyof ResolvedChoices]-?: unknown };
   return Object.fromEntries(Object.entries(resolved).filter(([, value]) => value !== undefined));
 }

@@ -38,12 +38,19 @@ export type From = z.infer<typeof From>;
 
 /** A plan is clearly better if its objective is lower by this many millionths. */
 export const CLEAR_GAIN_PPM = 7500;
+/**
+ * How much the gap may grow without a search: these millionths, and a share of itself. Part of the growth is the bound's,
+ * and where gaps are large, two full searches differ by as much.
+ */
+const GROWTH = { ppm: 12_500, share: 1 / 6 };
 /** Every plan of this age gets a full search. */
 const MOST_AGE = 20;
+/** A search that was cut short with less work says nothing about the gap that a full one reaches. */
+const LEAST_WORK = 2_000_000;
 
 /** Whether a repaired plan with this gap is to be compared with the result of a full search. */
 export function needsFullSearch({ gapPpm = 0, age = 0 }: Pick<From, 'gapPpm' | 'age'>, gap: number): boolean {
-  return age >= MOST_AGE || gap * 1e6 > gapPpm + CLEAR_GAIN_PPM;
+  return age >= MOST_AGE || gap * 1e6 > (1 + GROWTH.share) * gapPpm + GROWTH.ppm;
 }
 
 /** The parts of a plan that `startFrom` reads. */
@@ -53,14 +60,20 @@ interface Earlier {
     readonly emptied?: readonly string[] | undefined;
   }[];
   readonly reserve?: { readonly nodes: readonly { readonly node: string }[] } | undefined;
-  readonly objective?: { readonly levels: readonly { readonly gap: string }[] } | undefined;
+  readonly objective?:
+    | { readonly levels: readonly { readonly name?: string; readonly gap: string }[] }
+    | undefined;
+  readonly stoppedBy?: string | undefined;
+  readonly work?: number | undefined;
   readonly options?: { readonly from?: From | undefined } | undefined;
 }
 
 /** The option `from` for the plan that follows this one. */
 export function startFrom(plan: Earlier): From {
-  const { slots, reserve, objective, options } = plan;
-  const gap = Math.min(1, Math.max(0, Number(objective?.levels[0]?.gap) || 0));
+  const { slots, reserve, objective, options, stoppedBy, work = 0 } = plan;
+  const isCutShort = (stoppedBy === 'work-limit' || stoppedBy === 'stopped') && work < LEAST_WORK;
+  const level = objective?.levels.find(({ name }) => name !== 'unmet');
+  const gap = Math.min(1, Math.max(0, Number(level?.gap) || 0));
   const isRepaired = options?.from && !needsFullSearch(options.from, gap) && !leavesEarlier(plan);
   const last = isRepaired ? options.from : undefined;
   return {
@@ -69,7 +82,7 @@ export function startFrom(plan: Earlier): From {
     ),
     emptied: slots.flatMap(({ emptied = [] }) => emptied),
     spare: reserve?.nodes.map(({ node }) => node) ?? [],
-    gapPpm: Math.min(Math.round(gap * 1e6), last?.gapPpm ?? Infinity),
+    gapPpm: isCutShort ? 0 : Math.min(Math.round(gap * 1e6), last?.gapPpm ?? Infinity),
     age: (last?.age ?? 0) + 1,
   };
 }

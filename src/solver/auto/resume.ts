@@ -3,13 +3,14 @@ import { LIMITS } from '../../model/limits.ts';
 import { CLEAR_GAIN_PPM } from '../../model/options/from.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { endStateOf } from '../end-state.ts';
-import { type GroupMove, groupFinder } from '../group-finder.ts';
+import { type GroupMove, groupFinder, type IsFixed } from '../group-finder.ts';
 import { levelsOf, pinnedNodes } from '../levels.ts';
 import { rankOf } from '../objective.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
 import { Rng } from '../rng.ts';
 import { rowsOf } from '../schedule.ts';
 import { ScheduleState } from '../state/schedule-state.ts';
+import { sum } from '../sum.ts';
 import type { Task } from '../task.ts';
 import { schedule } from './pack.ts';
 import { Annealing } from './packing/anneal.ts';
@@ -17,7 +18,7 @@ import { removeOverload } from './packing/node-search.ts';
 import { changeNodes, openKept } from './packing/open-close.ts';
 import { Packing } from './packing/packing.ts';
 import { replicasOf } from './packing/replicas.ts';
-import { guidingAlpha, offer, type State } from './state.ts';
+import { guidingAlpha, offer, type State, withoutSurcharges } from './state.ts';
 import { Mending } from './swaps/mending.ts';
 import { Swaps } from './swaps/swaps.ts';
 
@@ -146,12 +147,14 @@ export function chosenPlan(problem: Problem, { best, kept }: State): Schedule {
   const [value, before] = [found, repaired].map((score) => levelsOf(problem, score)[0]);
   const saved = problem.alpha * (repaired.moves + repaired.slots - found.moves - found.slots);
   const gain = before - value - (1 - SAVED_MOVE_SHARE) * Math.max(0, saved);
-  return gain * 1e6 > before * CLEAR_GAIN_PPM ? best : kept;
+  return gain * 1e6 > withoutSurcharges(problem, before) * CLEAR_GAIN_PPM ? best : kept;
 }
 
-/** Whether most moves of a schedule are those of the earlier plan. */
-export function followsEarlier(problem: Problem, found: Schedule): boolean {
+/** A test for the moves of the earlier plan. Undefined unless the schedule has most of them. */
+export function earlierMovesIn(problem: Problem, found: Schedule): IsFixed | undefined {
+  if (!problem.from) return undefined;
   const earlier = new Set(earlierSlots(problem).flat().map(String));
-  const rows = [...rowsOf(found)];
-  return 2 * rows.filter(([group, target]) => earlier.has(`${group},${target}`)).length > rows.length;
+  const isEarlier: IsFixed = (group, target) => earlier.has(`${group},${target}`);
+  const kept = [...rowsOf(found)].map(([group, target, , count]) => (isEarlier(group, target) ? count : 0));
+  return sum(kept) >= LEAST_HOLDING * problem.from.moves.length ? isEarlier : undefined;
 }

@@ -1,8 +1,10 @@
 /** Among the plans with the same bill, moves and slots, looks for the one with the safest placement. */
 import type { ResolvedOptions } from '../../model/options.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { preferenceScale } from '../../model/scheduling/preference-scale.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { endStateOf } from '../end-state.ts';
+import type { IsFixed } from '../group-finder.ts';
 import { evaluate } from '../levels.ts';
 import { hasFinalRules, rankOf, sparesSuffice } from '../objective.ts';
 import { fitsNodes } from '../room/fit-nodes.ts';
@@ -18,16 +20,19 @@ const SMALL_GAINS_WORK = 80_000;
 /** The measure keeps counts by workload and node. Beyond this many, it would take too much memory. */
 const MOST_CELLS = 2_000_000;
 
+/** @param isFixed if given, only the other moves change, and only to keep a preference */
 export function balanced<Found extends Outcome>(
   problem: Problem,
   snapshot: Snapshot,
   options: ResolvedOptions,
   found: Found,
+  isFixed?: IsFixed,
 ): Found {
   const isFree = options.strategy === 'auto' && !options.target && !options.makeRoom;
   if (!isFree || found.schedule.length === 0 || problem.workloads * problem.nodes > MOST_CELLS) return found;
+  if (isFixed && preferenceScale(snapshot, { preferencePrice: '0' }).weight === 0n) return found;
   const search = new Balancer(problem, found.schedule, new Imbalance(problem, snapshot, options));
-  return { ...found, schedule: search.run() };
+  return { ...found, schedule: search.run(isFixed) };
 }
 
 class Balancer {
@@ -47,9 +52,10 @@ class Balancer {
   }
 
   /** Large gains come first, since the budget may run out. */
-  run(): Schedule {
+  run(isFixed?: IsFixed): Schedule {
     const changes = this.#changes;
-    this.#improve(changes.retargets(), LARGE_GAIN);
+    this.#improve(changes.retargets(isFixed), LARGE_GAIN);
+    if (isFixed) return this.#best;
     let forSmallGains = hasFinalRules(this.#problem) ? SMALL_GAINS_WORK : this.#budget;
     for (let round = 0; round < 3; round++) {
       const before = this.#best;

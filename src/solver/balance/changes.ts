@@ -1,5 +1,6 @@
 /** The changes to a schedule that keep its bill, moves and slots: another target, or another node to remove. */
 import type { Problem, Schedule } from '../../model/problem.ts';
+import type { IsFixed } from '../group-finder.ts';
 import { rowsOf } from '../schedule.ts';
 import { ScheduleState } from '../state/schedule-state.ts';
 import { type Imbalance, LARGE_GAIN } from './imbalance.ts';
@@ -80,7 +81,7 @@ export class Changes {
   }
 
   /** For each move: another target. */
-  retargets(): Change[] {
+  retargets(isFixed?: IsFixed): Change[] {
     return movesIn([...this.#state.rows.all()]).map(
       (move): Change =>
         (leastGain) => {
@@ -88,12 +89,12 @@ export class Changes {
           const isPlanned = this.#state.rows
             .leaving(group)
             .some((row) => row[1] === target && row[2] === slot);
-          if (!isPlanned || this.#hasScarce(target)) return false;
+          if (!isPlanned || isFixed?.(group, target) || this.#hasScarce(target)) return false;
           if (this.#measure.mostGain(group, target) < leastGain) return false;
           this.#findTargets();
           return (
             this.#attempt(leastGain, () => this.#retarget(move)) ||
-            (leastGain >= LARGE_GAIN && this.#displace(move))
+            (leastGain >= LARGE_GAIN && !isFixed && this.#displace(move))
           );
         },
     );

@@ -67,6 +67,13 @@ test('a newcomer moves too', async () => {
   ]);
 });
 
+test('approved moves keep their targets, and a newcomer joins their slot', async () => {
+  const others = [...deployment('one', ['b']), ...deployment('two', ['spare'])];
+  const { moves, slots } = await repaired([...WEB, ...others, ...deployment('new', ['a', 'a'])]);
+  expect(moves).toEqual(['new-0 b', 'new-1 spare', 'web-0 b', 'web-1 b']);
+  expect(slots).toHaveLength(1);
+});
+
 test('a repair that may add no slot plans the rest anew', async () => {
   const { moves, slots } = await repaired([...WEB, ...deployment('new', ['a'])], { maxSlots: 1 });
   expect([moves.length, slots.length]).toEqual([3, 1]);
