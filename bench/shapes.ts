@@ -8,16 +8,12 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defaultAlpha } from '../src/model/options.ts';
-import { PHASES } from '../src/solver/auto/phases.ts';
-import { pipelineOf } from '../src/solver/auto/pipeline.ts';
-import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
-import { runStrategy } from '../src/solver/run-strategy.ts';
-import { draft, prepare } from '../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../src/solver/version.ts';
 import { drawShape, SHAPES, type Shape, type ShapedCluster } from '../test/generate/shapes.ts';
 import { measuredCommit, seedsOf } from './exact/seeds.ts';
 import { measure, median, printRow } from './fleets/measure.ts';
 import { python } from './others/venv.ts';
+import { ablatePhases } from './phases.ts';
 import { COLOURS, STYLE, svgOf, titled } from './plot.ts';
 
 const { values, positionals } = parseArgs({
@@ -32,7 +28,6 @@ const { values, positionals } = parseArgs({
 const first = Number(values['first-seed'] ?? seedsOf(measuredCommit(), 'shapes', 1)[0]);
 const KEPT = join(import.meta.dirname, '../.tmp/shapes', SOLVER_VERSION);
 const TIME_FACTOR = 10;
-const engine = createEngine(loadHighsNode);
 
 interface Instance {
   shape: Shape;
@@ -89,29 +84,6 @@ async function quality(): Promise<void> {
   console.log(
     `${gaps.length} runs: median gap ${median(gaps).toFixed(2)}%, worst ${Math.max(...gaps).toFixed(2)}%`,
   );
-}
-
-/** With each phase turned off: how much the objective rises in percent, and the gap in points. */
-async function phases(): Promise<void> {
-  printRow('without', 'mean objective', 'worst objective', 'mean gap', 'worst gap');
-  for (const name of new Set(PHASES.map((phase) => phase.name))) {
-    const changes: number[][] = [[], []];
-    for (const instance of instances(SHAPES, [30])) {
-      const all = await planned(instance, 'auto');
-      const { value, gap } = await kept(instance, `without-${name}`, async ({ snapshot, options }) => {
-        const asked = await prepare(snapshot, options, 'bench');
-        const strategy = pipelineOf(PHASES.filter((phase) => phase.name !== name));
-        const run = await runStrategy(asked.problem, strategy, asked.resolved.workLimit, engine);
-        return draft(asked, run).objective.levels[0];
-      });
-      changes[0].push(100 * (Number(value) / all.value - 1));
-      changes[1].push(100 * Number(gap) - all.gap);
-    }
-    printRow(
-      name,
-      ...changes.flatMap((list) => [list.reduce((a, b) => a + b) / list.length, Math.max(...list)]),
-    );
-  }
 }
 
 async function peers(): Promise<void> {
@@ -185,7 +157,12 @@ async function plot(): Promise<void> {
   writeFileSync(join(import.meta.dirname, 'results/regions.svg'), svg);
 }
 
-const PARTS: Record<string, () => Promise<void>> = { quality, phases, peers, plot };
+const PARTS: Record<string, () => Promise<void>> = {
+  quality,
+  phases: () => ablatePhases(first),
+  peers,
+  plot,
+};
 
 console.log(`--first-seed ${first}`);
 for (const name of positionals.length > 0 ? positionals : ['quality']) {

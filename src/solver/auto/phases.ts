@@ -1,4 +1,3 @@
-import { heuristic } from '../heuristic/heuristic.ts';
 import { hasPlacementCosts, levelsOf, relaxationBounds } from '../levels.ts';
 import { hasFinalRules, scoreOf } from '../objective.ts';
 import { search, searchFrom } from '../search/index.ts';
@@ -23,8 +22,7 @@ const PROOF_WORTH = 0.02;
 
 /** The work limit decides only how far this list is followed, never what a stage does. */
 export const PHASES: readonly PipelinePhase[] = [
-  // Construct, on the nodes that a first bound suggests.
-  { name: 'construct', share: SHARES.construct, stage: constructStage },
+  // Construct a better plan than the greedy one, on the nodes that a first bound suggests.
   prove(SHARES.tinyProof),
   bound(1, SHARES.firstBound),
   { name: 'defragment', share: SHARES.defragment, stage: defragmentStage },
@@ -47,12 +45,6 @@ export const PHASES: readonly PipelinePhase[] = [
   prove(SHARES.furtherProof),
   { name: 'pack', share: SHARES.furtherPacking, stage: packStage },
 ];
-
-function constructStage(context: Context, state: State): Stage {
-  const { problem } = context;
-  const start = () => heuristic.start(problem);
-  return delegate(context, state, { strategy: heuristic, start, firstIteration: slotWork(problem) });
-}
 
 function bound(effort: number, share: PipelinePhase['share']): PipelinePhase {
   return {

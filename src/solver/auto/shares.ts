@@ -14,16 +14,16 @@ import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, SMALL, SWAPS } from './tu
 
 /** The share of a phase that is not subject to `effort.ts`. */
 const ALWAYS = Number.POSITIVE_INFINITY;
-/** The search is a fallback, for tiny problems and for a gap that packing has left this large. */
-const VERY_FEW_GROUPS = 150;
+/** The search is a fallback, for a gap that packing has left this large. */
 const LARGE_GAP = 0.05;
 /** Below this gap, the bound by regions is not worth loading HiGHS. */
 const REGIONS_GAP = 0.015;
+/** Placements (group × node) beyond which one step of a prover can take ten seconds, as with a catalogue. */
+const QUICK_PLACEMENTS = 1000;
 /** The longest step that cannot pause. */
 const LONGEST_SLOT = 2_000_000;
 
 export const SHARES = {
-  construct: ({ problem }) => (problem.groups <= budgetFor(problem).few.construct ? ALWAYS : 0),
   /** A tiny problem is proved in less time than the other phases take to start. */
   tinyProof: ({ problem }) => (problem.movableReplicas <= 12 ? 0.03 : 0),
   firstBound: () => ALWAYS,
@@ -31,7 +31,7 @@ export const SHARES = {
   relax({ problem }, state) {
     if (!hasFinalRules(problem) || (state.stages > 0 && isCloseEnough(problem, state))) return 0;
     if (gapOf(problem, state) < FINAL_RULES.leastGain) return 0;
-    const isSmall = problem.groups <= budgetFor(problem).few.relax;
+    const isSmall = problem.groups <= budgetFor(problem).fewGroups;
     // A first choice of nodes can be far off, and the second attempt learns from it.
     return state.stages < 2 ? ALWAYS : FINAL_RULES.relaxShare[isSmall ? 'small' : 'large'];
   },
@@ -63,7 +63,8 @@ export const SHARES = {
   floor: ({ problem }, state) => (problem.withoutNewNodes && !state.kept ? ALWAYS : 0),
   furtherSwaps: ({ problem, isExhaustive }, state) =>
     isExhaustive && swapWork(problem) > 0 && state.effort.idle < SWAPS.patience ? ALWAYS : 0,
-  furtherProof: ({ isExhaustive }) => (isExhaustive ? ALWAYS : 0),
+  furtherProof: ({ problem, isExhaustive }, state) =>
+    isExhaustive && !isBeyondProvers(problem, state) ? ALWAYS : 0,
   furtherPacking: ({ problem, isExhaustive }, state) =>
     isExhaustive && state.attempts[0].idle < 100 && gapOf(problem, state) > 0 ? ALWAYS : 0,
 } satisfies Record<string, PipelinePhase['share']>;
@@ -74,9 +75,10 @@ function isProvable(problem: Problem): boolean {
   return problem.movableReplicas <= most && !problem.unlisted && proverFor(problem) !== undefined;
 }
 
-/** The provers ignore the final rules, so they cannot close a gap that is probably the price of those. */
+/** The provers ignore the final rules. A large gap is probably the price of those, and is at best worth a quick try. */
 function isBeyondProvers(problem: Problem, state: State): boolean {
-  return hasFinalRules(problem) && problem.movableReplicas > 12 && gapOf(problem, state) > LARGE_GAP;
+  if (!hasFinalRules(problem) || problem.movableReplicas <= 12) return false;
+  return gapOf(problem, state) > LARGE_GAP || problem.groups * problem.nodes > QUICK_PLACEMENTS;
 }
 
 /** Whether replicas are large beside their nodes, and the first plan has gained less than is still open. */
@@ -96,7 +98,7 @@ export function slotWork({ groups, groupNode }: Problem): number {
 function fallbackShare(problem: Problem, state: State): number {
   const hasFailed = state.best.length === 0;
   if (slotWork(problem) >= LONGEST_SLOT || (hasFinalRules(problem) && !hasFailed)) return 0;
-  return problem.groups <= VERY_FEW_GROUPS || gapOf(problem, state) > LARGE_GAP ? 0.1 : 0;
+  return gapOf(problem, state) > LARGE_GAP ? 0.1 : 0;
 }
 
 /** Branch and price usually finishes where its patterns hold every rule, but it gains nothing until it does. */

@@ -15,8 +15,8 @@ export interface Budget {
   readonly patience: number;
   /** Up to this many groups, each attempt of the phase `relax` starts over with another size of nodes. */
   readonly freshGroups: number;
-  /** Up to this many groups, the heuristic runs first, and the phase `relax` has its smaller share. */
-  readonly few: { readonly construct: number; readonly relax: number };
+  /** Up to this many groups, the phase `relax` has its smaller share. */
+  readonly fewGroups: number;
   /** Above this size and below this gap, packing only refines the plan, until so many attempts or work units gain nothing. */
   readonly refining?: Readonly<Record<'groups' | 'gap' | 'patience' | 'idleWork', number>>;
 }
@@ -36,7 +36,7 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     enoughGap: 0,
     patience: Number.POSITIVE_INFINITY,
     freshGroups: SMALL,
-    few: { construct: 1000, relax: SMALL },
+    fewGroups: SMALL,
   },
   fixedFleet: {
     least: 0,
@@ -48,7 +48,7 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     enoughGap: 0.015,
     patience: 8,
     freshGroups: SMALL,
-    few: { construct: 150, relax: SMALL },
+    fewGroups: SMALL,
     refining: { groups: 800, gap: 0.06, patience: 3, idleWork: 70_000 },
   },
   newNodes: {
@@ -61,7 +61,7 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     enoughGap: 0.03,
     patience: 8,
     freshGroups: 800,
-    few: { construct: 150, relax: 200 },
+    fewGroups: 200,
     refining: { groups: 200, gap: 0.07, patience: 1, idleWork: 70_000 },
   },
 };

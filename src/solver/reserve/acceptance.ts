@@ -23,7 +23,7 @@ interface Memo {
  * The fewer nodes share the free room, the less one order says about the next. So the number of random orders is `runs`
  * divided by the nodes, less `fewer`, and at most `most`.
  */
-const SHUFFLES = { most: 20, runs: 800, fewer: 4 };
+const SHUFFLES = { most: 20, runs: 700, fewer: 5 };
 const FIRST_ORDERS = 2;
 
 const memos = new WeakMap<Reserve, Memo>();
