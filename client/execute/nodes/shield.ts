@@ -16,13 +16,16 @@ import { endSteering } from './steering-taint.ts';
 
 /**
  * The named nodes and all others of their pools. An autoscaler that drained any of them would evict pods without replacements, onto the
- * capacity that the plan needs. Nodes without a group label form one pool. Emptied nodes are left to their autoscaler.
+ * capacity that the plan needs. Nodes without a group label form one pool. Emptied nodes are left to their autoscaler,
+ * unless they are named.
  */
 export function poolsOf(names: ReadonlySet<string>, nodes: readonly Node[]): Node[] {
   const poolOf = ({ metadata }: Node) => GROUP_LABELS.map((key) => metadata?.labels?.[key]).join();
-  const pools = new Set(nodes.filter(({ metadata }) => names.has(metadata?.name ?? '')).map(poolOf));
+  const isNamed = ({ metadata }: Node): boolean => names.has(metadata?.name ?? '');
+  const pools = new Set(nodes.filter(isNamed).map(poolOf));
   return nodes.filter(
-    (node) => pools.has(poolOf(node)) && !node.metadata?.deletionTimestamp && !awaitsRemoval(node),
+    (node) =>
+      pools.has(poolOf(node)) && !node.metadata?.deletionTimestamp && (isNamed(node) || !awaitsRemoval(node)),
   );
 }
 

@@ -164,6 +164,16 @@ describe("Cluster Autoscaler's soft taint", () => {
     expect((await statesAfter(30, store))[0]).toBe('open outstayed');
   });
 
+  test.each([
+    ['is shielded if the plan moves pods to it', 'ab', 'true'],
+    ['is otherwise left to the autoscaler', 'b', undefined],
+  ])('marks a node that %s', async (_, involved, expected) => {
+    const store = await tainted();
+    await shield(store.kube, 'run', poolsOf(new Set(involved), store.all('nodes')));
+    const [{ metadata }] = store.all('nodes');
+    expect(metadata?.annotations?.['cluster-autoscaler.kubernetes.io/scale-down-disabled']).toBe(expected);
+  });
+
   test('ends the wait when it is taken off a node that pods use', async () => {
     const store = await tainted();
     store.put({ ...store.all<Node>('nodes')[0], spec: {} });
