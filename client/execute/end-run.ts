@@ -78,7 +78,7 @@ export async function endRun(
   if (!approval.room?.isGoal) say(saving);
   if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
   const idle = [...new Set(approval.idle).difference(new Set(occupied))];
-  for (const line of stillBilled(leftCordoned, idle, runPolicy)) say(line);
+  for (const line of stillBilled(leftCordoned, idle, approval, runPolicy)) say(line);
 }
 
 async function nodesInUse({ kube, journal }: RunContext): Promise<string[]> {
@@ -96,6 +96,7 @@ export async function savingSoFar(context: RunContext): Promise<string> {
 function stillBilled(
   cordoned: readonly string[],
   idle: readonly string[],
+  { required = [] }: Approval,
   { emptied = 'none' }: RunPolicy,
 ): string[] {
   const who = emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
@@ -103,9 +104,14 @@ function stillBilled(
     cordoned.length > 0 ? [`Empty and cordoned, and billed until ${who} them: ${cordoned.join(', ')}`] : [];
   if (emptied !== 'none') return lines;
   if (idle.length > 0) lines.push(`Empty before the run, and billed until ${who} them: ${idle.join(', ')}`);
-  return lines.length > 0
-    ? [...lines, "Next: remove these machines from their node groups with your cloud's tools"]
-    : [];
+  // A node named by `--drain` is usually meant to come back.
+  const drained = cordoned.filter((name) => required.includes(name));
+  const billed = [...cordoned, ...idle];
+  const surplus = billed.filter((name) => !required.includes(name));
+  const which = surplus.length < billed.length ? `these machines (${surplus.join(', ')})` : 'these machines';
+  if (surplus.length > 0) lines.push(`Next: remove ${which} from their node groups with your cloud's tools`);
+  if (drained.length > 0) lines.push(`After the maintenance: kubectl uncordon ${drained.join(' ')}`);
+  return lines;
 }
 
 /** A saving is achieved only when the emptied nodes are gone. */

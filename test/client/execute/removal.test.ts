@@ -263,6 +263,16 @@ test('without a remover, the end of a run also names the nodes that were empty b
   );
 });
 
+test.each([
+  [['a'], /them: a\nAfter the maintenance: kubectl uncordon a$/],
+  [
+    ['a', 'b'],
+    /them: a, b\nNext: remove these machines \(b\) .*\nAfter the maintenance: kubectl uncordon a$/,
+  ],
+])('a run that empties %j does not advise to remove the node of --drain', async (drain, expected) => {
+  expect((await ended(new MemoryKube(...NODES), runSpec({}, drain, ['a']))).said).toMatch(expected);
+});
+
 test('a node that is closed for its Jobs reopens in time, unless a run has emptied it', async () => {
   const store = new MemoryKube(...NODES.slice(0, 2), node('c', {}, { spec: { unschedulable: true } }));
   for (const name of 'abc') await closeNode(store.kube, name, Date.now() + 20 * MINUTE);
