@@ -9,7 +9,7 @@ import { NAMESPACE } from '../execute/names.ts';
 import { type BackOff, withFailures, withSuccess } from './back-off.ts';
 import type { Peaks } from './peaks.ts';
 import type { ReasonCode } from './reasons.ts';
-import type { Removal } from './removals.ts';
+import type { LeavingNode } from './removals.ts';
 import type { Result } from './service.ts';
 
 const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
@@ -50,7 +50,7 @@ export interface Entries extends History {
   readonly bills?: BillHistory | undefined;
   readonly order?: Order | undefined;
   /** The nodes of runs whose removal has no outcome yet. */
-  readonly removals?: readonly Removal[] | undefined;
+  readonly removals?: readonly LeavingNode[] | undefined;
   /** The number of moves of each recent run, with its start time. */
   readonly moved?: readonly { readonly at: string; readonly moves: number }[] | undefined;
 }
@@ -81,7 +81,7 @@ export class Ledger {
    * @param moves counted against the day's limit before any is made
    * @param bill of the cluster before the run
    */
-  begin(order: Order, moves: number, bill?: Bill, removals: readonly Removal[] = []): Promise<void> {
+  begin(order: Order, moves: number, bill?: Bill, removals: readonly LeavingNode[] = []): Promise<void> {
     return this.#write((entries) => ({
       ...entries,
       order,
@@ -199,7 +199,7 @@ function read(text: string | undefined): Entries {
   return text === undefined ? {} : JSON.parse(text);
 }
 
-function without(removals: Entries['removals'], names: readonly string[]): Removal[] {
+function without(removals: Entries['removals'], names: readonly string[]): LeavingNode[] {
   return (removals ?? []).filter(({ name }) => !names.includes(name));
 }
 

@@ -7,9 +7,9 @@ import { awaitsRemoval, isOverdue, isTerminating } from '../execute/nodes/emptie
 import { nodeNamed } from '../execute/observe/nodes.ts';
 import type { Approval } from '../execute/plan/approval.ts';
 
-export type Removal = Pick<Snapshot['nodes'][number], 'name' | 'pricePerHour'>;
+export type LeavingNode = Pick<Snapshot['nodes'][number], 'name' | 'pricePerHour'>;
 
-export function removalsOf({ drain, idle = [] }: Approval, { nodes }: Snapshot): Removal[] {
+export function removalsOf({ drain, idle = [] }: Approval, { nodes }: Snapshot): LeavingNode[] {
   return nodes
     .filter(({ name }) => drain.includes(name) || idle.includes(name))
     .map(({ name, pricePerHour }) => ({ name, pricePerHour }));
@@ -17,7 +17,7 @@ export function removalsOf({ drain, idle = [] }: Approval, { nodes }: Snapshot):
 
 /** @returns the names of the nodes that are gone or stay after all, and a log line for each outcome */
 export function endedRemovals(
-  removals: readonly Removal[],
+  removals: readonly LeavingNode[],
   nodes: readonly Node[],
   currency: string,
 ): { names: string[]; lines: string[] } {
@@ -28,7 +28,7 @@ export function endedRemovals(
       ? 'waiting'
       : 'staying';
   });
-  const line = (outcome: string, some: readonly Removal[]): string[] => {
+  const line = (outcome: string, some: readonly LeavingNode[]): string[] => {
     const total = some.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
     const isPriced = some.every(({ pricePerHour }) => pricePerHour !== undefined);
     const price = isPriced ? `, priced at ${formatMoney(total)} ${currency} an hour` : '';

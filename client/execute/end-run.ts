@@ -7,7 +7,7 @@ import { finish } from './finish.ts';
 import { uncordon } from './nodes/cordon.ts';
 import { releaseRoom } from './nodes/held-room.ts';
 import { removeNodes, removeUnused } from './nodes/remove-nodes.ts';
-import { occupiedReason } from './nodes/retention.ts';
+import { nodesInUse } from './nodes/retention.ts';
 import { type Approval, approvalOf, movesOf } from './plan/approval.ts';
 import { plannedNames, savingText } from './plan/saving.ts';
 import { nodeEvents, recordEvents } from './status/events.ts';
@@ -45,7 +45,7 @@ export async function endRun(
     kept,
     needed,
   } = await removeNodes(context, [...approval.drain, ...idleNodes(approval, runPolicy)]);
-  const occupied = (await nodesInUse(context)).filter((node) => !approval.drain.includes(node));
+  const occupied = (await nodesInUse(kube, journal)).difference(new Set(approval.drain));
   // These include the nodes that went earlier in the run, or before a crash.
   const leaving = [
     ...new Set([...removed, ...leftCordoned, ...approval.drain.filter((node) => !kept.has(node))]),
@@ -77,19 +77,14 @@ export async function endRun(
   );
   if (!approval.room?.isGoal) say(saving);
   if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
-  const idle = [...new Set(approval.idle).difference(new Set(occupied))];
+  const idle = [...new Set(approval.idle).difference(occupied)];
   for (const line of stillBilled(leftCordoned, idle, approval, runPolicy)) say(line);
 }
 
-async function nodesInUse({ kube, journal }: RunContext): Promise<string[]> {
-  const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
-  return [...podsByNode].flatMap(([node, pods]) => (occupiedReason(journal, pods) ? [node] : []));
-}
-
 /** The saving of a run that ends early, which may have added nodes and emptied none. */
-export async function savingSoFar(context: RunContext): Promise<string> {
-  const { runSpec, progress } = context.journal;
-  return savingText(approvalOf(runSpec), plannedNames(await nodesInUse(context), progress), 'expected');
+export async function savingSoFar({ kube, journal }: RunContext): Promise<string> {
+  const { runSpec, progress } = journal;
+  return savingText(approvalOf(runSpec), plannedNames(await nodesInUse(kube, journal), progress), 'expected');
 }
 
 /** @param idle the nodes that were empty before the run, which only a node remover touches */

@@ -1,11 +1,10 @@
-import { listAll } from '../cluster/resources.ts';
 import { deleteAllBindings } from './act/gate.ts';
 import type { RunContext } from './context.ts';
 import { CommandLog } from './nodes/command-log.ts';
 import { cordonedBy, uncordon } from './nodes/cordon.ts';
 import { leaveCordoned } from './nodes/hand-over.ts';
 import { heldNodes } from './nodes/held-room.ts';
-import { occupiedReason } from './nodes/retention.ts';
+import { nodesInUse } from './nodes/retention.ts';
 import { unshield } from './nodes/shield.ts';
 import { approvalOf } from './plan/approval.ts';
 
@@ -18,13 +17,12 @@ export async function finish(context: RunContext, emptied?: readonly string[]): 
   const { kube, journal } = context;
   const { run, claims = '', openClaims = '' } = journal.progress;
   const cordoned = await cordonedBy(kube, run);
-  const pods = Map.groupBy(emptied ? [] : await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
   const held = heldNodes(approvalOf(journal.runSpec));
-  const empty =
-    emptied ?? cordoned.filter((name) => occupiedReason(journal, pods.get(name) ?? []) === undefined);
+  const empty = emptied ?? [...new Set(cordoned).difference(await nodesInUse(kube, journal))];
   const staying = await leaveCordoned(
     context,
     empty.filter((name) => !held.includes(name)),
+    cordoned,
   );
   await uncordon(
     kube,

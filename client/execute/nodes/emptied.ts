@@ -2,13 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { UNTIL } from '../../../src/kubernetes/pins/annotations.ts';
-import { isDaemonPod } from '../../../src/kubernetes/pods/daemons.ts';
 import { throwUnless, throwUnlessDenied, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
-import { listAll, listPath, objectPath } from '../../cluster/resources.ts';
+import { listPath, objectPath } from '../../cluster/resources.ts';
 import { EMPTIED } from '../names.ts';
 import { getNode } from '../observe/nodes.ts';
-import { isLive, moveOf, podsWithoutNode } from '../observe/pods.ts';
+import { moveOf, podsOn, podsWithoutNode } from '../observe/pods.ts';
 import {
   awaitsRemoval,
   hasOutstayed,
@@ -22,7 +21,7 @@ import {
   labelPatch,
   stateOf,
 } from './emptied-label.ts';
-import { isStarved, pendingPodsReason } from './retention.ts';
+import { isStarved, occupies, pendingPodsReason } from './retention.ts';
 
 const INTERVAL_MS = 3_000;
 /** The scheduler retries a pod within 10 seconds. A pod that is still Pending after this needs another node. */
@@ -96,7 +95,7 @@ export async function reopenEmptied(kube: Kube, say: (line: string) => void): Pr
   for (const node of [...reopened, ...cordoned]) {
     if (starved.size === 0) return;
     const { name = '' } = node.metadata ?? {};
-    const why = pendingPodsReason(starved, node, await listAll(kube, 'Pod', `spec.nodeName=${name}`));
+    const why = pendingPodsReason(starved, node, await podsOn(kube, name));
     if (why === undefined || reopened.includes(node)) continue;
     const patch = [setCordon(false), ...labelPatch(node, `${Math.round(kube.now)}`)];
     if (await patchUnchanged(kube, node, patch)) say(`Uncordoned ${name}: ${why}`);
@@ -105,12 +104,10 @@ export async function reopenEmptied(kube: Kube, say: (line: string) => void): Pr
 
 /** Ends a state whose time or cause is over. @returns whether the node keeps our cordon */
 async function updateState(kube: Kube, node: Node, say: (line: string) => void): Promise<boolean> {
-  const { name } = node.metadata ?? {};
+  const { name = '' } = node.metadata ?? {};
   // The autoscaler also takes its taint off an empty node that it cannot remove, whose time must still run out.
   const isInUse =
-    isUnneeded(node) &&
-    !isDeletionCandidate(node) &&
-    (await listAll(kube, 'Pod', `spec.nodeName=${name}`)).some((pod) => isLive(pod) && !isDaemonPod(pod));
+    isUnneeded(node) && !isDeletionCandidate(node) && (await podsOn(kube, name)).some((pod) => occupies(pod));
   if (isInUse || !(awaitsRemoval(node) || isClosing(node))) {
     if (!hasOutstayed(node, kube.now)) await patchUnchanged(kube, node, labelPatch(node, undefined));
     return false;

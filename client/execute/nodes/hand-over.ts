@@ -15,14 +15,16 @@ const REMOVAL_TIMEOUT_MS = 30 * 60_000;
 
 /**
  * Takes the run's annotations off empty nodes. They stay cordoned, with a label by which they can be reopened.
- * @returns those that the run had cordoned
+ * @param cordoned all nodes that the run has cordoned
+ * @returns those of `names` among them
  */
 export async function leaveCordoned(
   { kube, journal, say }: RunContext,
   names: readonly string[],
+  cordoned: readonly string[],
 ): Promise<string[]> {
   const { run, unmarked = [], claims = '' } = journal.progress;
-  const staying = await cordonedBy(kube, run, names);
+  const staying = cordoned.filter((name) => names.includes(name));
   // Once the nodes lose their annotation, only the journal tells a rollback which cordons were ours.
   if (staying.some((name) => !unmarked.includes(name)))
     await journal.write({ unmarked: [...new Set([...unmarked, ...staying])] });
@@ -56,7 +58,7 @@ export async function leaveCordoned(
 export async function handOverEmptied(context: RunContext): Promise<boolean> {
   const { kube, journal, say } = context;
   const { slots } = journal.runSpec;
-  const { slot, skipped = {} } = journal.progress;
+  const { run, slot, skipped = {} } = journal.progress;
   const { drain } = approvalOf(journal.runSpec);
   // A repair within a slot can drop a node from its `emptied`, so the remaining moves decide.
   const involved = new Set(movesOf(slots.slice(slot)).flatMap(({ from, to }) => [from, to]));
@@ -74,7 +76,7 @@ export async function handOverEmptied(context: RunContext): Promise<boolean> {
     nodes.map(({ metadata }) => metadata?.name ?? ''),
   );
   if (given.length + left.length === 0) return false;
-  await leaveCordoned(context, [...given, ...left]);
+  await leaveCordoned(context, [...given, ...left], await cordonedBy(kube, run));
   await liftShields(
     kube,
     nodes.filter(({ metadata }) => left.includes(metadata?.name ?? '')),

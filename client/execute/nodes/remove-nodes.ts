@@ -3,14 +3,13 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { RunPolicy } from '../../between/run-policy.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { collect } from '../../cluster/collect.ts';
-import type { Kube } from '../../cluster/kube.ts';
-import { listAll, objectPath } from '../../cluster/resources.ts';
+import { objectPath } from '../../cluster/resources.ts';
 import { read } from '../../cluster/source.ts';
 import type { RunContext } from '../context.ts';
 import type { Journal } from '../journal/journal.ts';
 import { pause } from '../journal/paused.ts';
 import { getNode, nodeNamed } from '../observe/nodes.ts';
-import { isInGracePeriod } from '../observe/pods.ts';
+import { isInGracePeriod, podsOn } from '../observe/pods.ts';
 import { approvalOf, type RunSlot } from '../plan/approval.ts';
 import { commandLogOf, runForNode } from './command.ts';
 import { cordon, uncordon } from './cordon.ts';
@@ -157,10 +156,6 @@ function forgetOpenedNode(journal: Journal, planned: string, real: string): Prom
     { slots: rename(journal.runSpec.slots), deferred: rename(journal.runSpec.deferred) },
     { opened },
   );
-}
-
-function podsOn(kube: Kube, node: string): Promise<Pod[]> {
-  return listAll(kube, 'Pod', `spec.nodeName=${node}`);
 }
 
 /** Cordons the node and reads it again. @returns why it must stay */

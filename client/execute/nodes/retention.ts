@@ -7,21 +7,31 @@ import { isInPool, type Pool } from '../../../src/model/options/pools.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
+import { listAll } from '../../cluster/resources.ts';
 import { obstacleFor } from '../guard/node-fit.ts';
 import type { Journal } from '../journal/journal.ts';
 import { nodeNamed } from '../observe/nodes.ts';
 import { isLive, nameOf, unschedulable } from '../observe/pods.ts';
 import type { Approval } from '../plan/approval.ts';
 
-/** Names a pod that keeps the node in use. DaemonSet pods and low-priority placeholders do not count. */
+/** Whether a pod keeps its node in use. DaemonSet pods and low-priority placeholders do not. */
+export function occupies(pod: Pod, ignorePriorityBelow = Number.NEGATIVE_INFINITY): boolean {
+  return isLive(pod) && !isDaemonPod(pod) && (pod.spec?.priority ?? 0) >= ignorePriorityBelow;
+}
+
+export async function nodesInUse(kube: Kube, { runSpec }: Pick<Journal, 'runSpec'>): Promise<Set<string>> {
+  const pods = (await listAll(kube, 'Pod')).filter((pod) =>
+    occupies(pod, runSpec.options.ignorePriorityBelow),
+  );
+  return new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []));
+}
+
+/** Names a pod that keeps the node in use. */
 export function occupiedReason(
   { runSpec }: Pick<Journal, 'runSpec'>,
   pods: readonly Pod[],
 ): string | undefined {
-  const { ignorePriorityBelow = Number.NEGATIVE_INFINITY } = runSpec.options;
-  const pod = pods.find(
-    (each) => isLive(each) && !isDaemonPod(each) && (each.spec?.priority ?? 0) >= ignorePriorityBelow,
-  );
+  const pod = pods.find((each) => occupies(each, runSpec.options.ignorePriorityBelow));
   return pod && `${nameOf(pod)} is running on it`;
 }
 

@@ -5,7 +5,7 @@ import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 import { isLive } from '../../../src/kubernetes/pods/live.ts';
 import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { listPath, objectPath } from '../../cluster/resources.ts';
+import { listAll, listPath, objectPath } from '../../cluster/resources.ts';
 import { GATE } from '../names.ts';
 
 export function podPath({ metadata }: Pod): string {
@@ -15,6 +15,10 @@ export function podPath({ metadata }: Pod): string {
 /** All pods in the cluster that are gated or waiting for the scheduler. */
 export async function podsWithoutNode(kube: Kube): Promise<readonly Pod[]> {
   return (await kube.get<{ items: Pod[] }>(`${listPath('Pod')}?fieldSelector=spec.nodeName%3D`)).items;
+}
+
+export function podsOn(kube: Kube, node: string): Promise<Pod[]> {
+  return listAll(kube, 'Pod', `spec.nodeName=${node}`);
 }
 
 export function uidOf({ metadata }: Pod): string {
