@@ -1,8 +1,9 @@
 /** A report on one screen: the bill and the saving, what the plan does and risks, and what else is possible. */
+import { aboutReason, REASON_CODES } from '../../src/kubernetes/pins/reasons.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
-import type { Effects, Report, Step, StepId } from '../../src/planning/report/format.ts';
+import type { Blocker, Effects, Report, Step, StepId } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
@@ -117,7 +118,7 @@ function factsOf(report: Report, width: number): string[] {
 }
 
 /** Empty for a plan that changes nothing. */
-function actionText({ plan, cluster }: Report, width: number): string {
+function actionText({ plan, cluster, nodes: all }: Report, width: number): string {
   const removed = nodesToRemove(plan);
   const added = cluster.after.nodes - cluster.before.nodes + removed.length;
   const pods = counted(
@@ -138,8 +139,15 @@ function actionText({ plan, cluster }: Report, width: number): string {
       (plan.downtime > 0 ? '' : ' No downtime.')
     );
   };
-  const named = worded(` (${removed.join(', ')})`);
-  return named.length + 2 <= width ? named : worded('');
+  const empty = all
+    .filter((node) => node.outcome === 'removed' && node.pods.every(({ arrives }) => arrives))
+    .map(({ name }) => name);
+  const named = worded(
+    ` (${removed.map((name) => (empty.includes(name) ? `${name} already empty` : name)).join(', ')})`,
+  );
+  return named.length + 2 <= width
+    ? named
+    : worded(empty.length > 0 ? ` (${empty.length} already empty)` : '');
 }
 
 /** What else could be saved, what is wrong with or without the plan, and where to find more. */
@@ -159,7 +167,7 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
   const fruitless = requestedInVain(report).flatMap(note);
   const offer = note(report.roomOffer !== undefined && `${roomOfferText(report)}.`);
   const moves = note(report.moreMoves !== undefined && sentence(moreMovesText(report)));
-  const blocker = note(blockerText(report));
+  const blocker = ifRoom(blockerLines(report, width, left));
   const isReserved = report.nodesToRemove.length === 0 && Number(report.resilience.monthlyCost) > 0;
   const reserve = note(isReserved && `The reserve ${reserveCostText(report)}.`);
   const mix = note(report.freeMix !== undefined && sentence(freeMixText(report)));
@@ -189,27 +197,39 @@ function requestedInVain({ steps }: Report): string[] {
 }
 
 /** The blocker that could free the most and that no step lifts. Without one, why no single remedy helps. */
-function blockerText({ blockers, steps, currency, plan, nodesToRemove: removed }: Report): string | false {
-  if (plan.options.makeRoom) return false;
+function blockerLines(report: Report, width: number, room: number): string[] {
+  const { blockers, steps, currency, plan, nodesToRemove: removed } = report;
+  if (plan.options.makeRoom) return [];
   const isLifted = (cause: string): boolean =>
     cause === 'recreate' || steps.some(({ options }) => options.unpin?.includes(cause));
   const [best] = blockers
     .filter(({ cause, alone }) => alone?.nodes.length && !isLifted(cause))
     .sort((a, b) => Number(b.alone?.monthlyCost) - Number(a.alone?.monthlyCost));
   if (best) {
-    const names = someOf(best.workloads.length > 0 ? best.workloads : best.nodes, 30);
     const restarts = best.flags.includes('--allow-recreate') ? ', and allow restarts' : '';
-    return `Blocked by ${names} (${best.cause}): ${best.remedy}${restarts}. That ${freesText(best, currency)}.`;
+    return wrapped(
+      `Blocked by ${namesOf(best)} (${best.cause}): ${best.remedy}${restarts}. That ${freesText(best, currency)}.`,
+      width,
+    );
   }
   const isStuck = removed.length === 0 && !steps.some(({ status }) => status === 'saves');
-  return (
-    isStuck &&
-    blockers.length > 0 &&
-    `Pods cannot move because of ${someOf(
-      blockers.map(({ cause }) => cause),
-      60,
-    )}.`
-  );
+  if (!isStuck || blockers.length === 0) return [];
+  const causes = blockers.map((blocker) => {
+    const pin = blocker.workloads.length > 0 && REASON_CODES.find((code) => code === blocker.cause);
+    return wrapped(
+      `${namesOf(blocker)}: ${pin ? aboutReason(pin) : sentence(blocker.remedy)}`,
+      width,
+      '  - ',
+    );
+  });
+  return [
+    'What cannot move:',
+    ...fitted(causes, room - 1, (count) => `  - ${counted(count, 'more causes')}: -o wide`),
+  ];
+}
+
+function namesOf({ workloads, nodes }: Blocker): string {
+  return someOf(workloads.length > 0 ? workloads : nodes, 30);
 }
 
 /** Titles that would leave the flags no room. */

@@ -42,7 +42,7 @@ test('a price file with commitments gives one bill by every route', async () => 
 test('the headline says that commitments leave nothing to save', async () => {
   const committed = file('commitments:\n  - { spendPerHour: 1, discountPercent: 28% }\n');
   const { text } = await restow('plan', dump, '--prices', committed, '-o', 'wide');
-  expect(text).toContain('Nothing to save as it is: commitments already pay for all 3 removable nodes');
+  expect(text).toContain('Nothing to save as it is: commitments already pay for all 3 nodes');
   expect(text).toContain('Unused 0.58528 USD per hour of commitments before');
 });
 

@@ -118,18 +118,19 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
   const [[kind, { length }]] = [...Map.groupBy(telling, (reason) => reason.kind)].sort(
     (a, b) => b[1].length - a[1].length,
   );
-  const whole =
-    free.length === 1
-      ? 'the only removable node'
-      : free.length === 2
-        ? 'both removable nodes'
-        : `all ${free.length} removable nodes`;
-  const some = length === free.length ? whole : `${length} of ${free.length} removable nodes`;
+  const some = keptText(length, free.length, reasons.length);
   if (KEEPERS[kind]) return `${KEEPERS[kind]} ${some}`;
   if (kind === 'no-room') return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
   if (plan.options.reserve)
     return `the reserve for rollouts and node loss, or a placement rule, keeps ${some}`;
   return `the placement rules and the cost of moves keep ${some}`;
+}
+
+/** Such as `2 nodes; 1 is protected`. @param free how many nodes are not protected from removal */
+function keptText(kept: number, free: number, all: number): string {
+  if (kept === all) return ['the only node', 'both nodes'][all - 1] ?? `all ${all} nodes`;
+  if (kept < free) return `${kept} of ${all} nodes`;
+  return `${counted(kept, 'nodes')}; ${all - free} ${all - free === 1 ? 'is' : 'are'} protected`;
 }
 
 /** What a large gap leaves open. */

@@ -272,9 +272,7 @@ test.each([
 test('with nothing to save, the first line says why, and the next command plans the step that saves', async () => {
   const dump = file(list(big, small, statefulSet('db', ['big'], scratch), statefulSet('cache', ['small'])));
   const { text } = await restow('plan', dump);
-  expect(text).toMatch(
-    /^Nothing to save as it is: pods that cannot move keep both removable nodes You pay 8,030 USD/,
-  );
+  expect(text).toMatch(/^Nothing to save as it is: pods that cannot move keep both nodes You pay 8,030 USD/);
   expect(text).toContain(
     'Allow restarts +7,300 1 pod briefly down --allow-recreate emptyDir data lost --unpin empty-dir',
   );

@@ -141,6 +141,22 @@ test('a few moves are listed', async () => {
   );
 });
 
+test.each([
+  [[big, web], 'Remove 2 of 3 nodes (big, idle already empty) by moving 1 pod.'],
+  [[big, web, priced('another-idle-node', 5)], 'Remove 3 of 4 nodes (2 already empty) by moving 1 pod.'],
+  [[], 'Remove 1 of 2 nodes (idle already empty). No pod moves.'],
+])('a node that was empty before the plan is told apart, case %#', async (more, expected) => {
+  expect((await restow('plan', file(list(small, priced('idle', 5), ...more)))).text).toContain(expected);
+});
+
+test('where no single remedy frees a node, each cause is put in words', async () => {
+  const master = priced('master', 1, { labels: { 'node-role.kubernetes.io/control-plane': '' } });
+  const job = pod('backup', 'big', { metadata: controller('batch/v1', 'Job', 'backup') });
+  const screen = await screenOf(file(list(master, big, job, pod('bare', 'big'))));
+  expect(screen).toContain('pods that cannot move keep 1 node; 1 is protected\n');
+  expect(screen).toMatch(/shop\/bare: It has no controller.*\n.*shop\/backup: A Job would count/);
+});
+
 test('the summary shows a resource other than CPU and memory', async () => {
   const { text } = await restow('plan', 'examples/nomad/snapshot.yaml', '--allow-recreate');
   expect(text).toContain('Requested: memory 27 → 55 %, mhz 31 → 63 %.');
