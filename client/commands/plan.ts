@@ -24,13 +24,14 @@ import { Search } from '../planning/progress.ts';
 import { ASK_HELP, sayWarnings } from '../planning/question.ts';
 import { readRequest } from '../planning/request.ts';
 import { reportRenderer } from '../report/formats.ts';
+import { Failure } from '../terminal/failure.ts';
 import { SCREEN_LINES, screenAdvice, screenTop } from '../terminal/first-screen.ts';
 import { flagHelp, UsageError } from '../terminal/flags.ts';
 import { formatOf } from '../terminal/format.ts';
 import { warner, widthOf } from '../terminal/layout.ts';
 import { adviceSummary, keptNodes, planNotes, planSummary } from '../terminal/plan-summary.ts';
 import { savingCurve } from '../terminal/plan-table.ts';
-import { optionsOf, reasonsOf } from '../terminal/question-arguments.ts';
+import { optionsOf, reasonsOf, withFlagNames } from '../terminal/question-arguments.ts';
 import { reasonsTable } from '../terminal/reasons-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type Command, type Printed, runCommand } from './command.ts';
@@ -95,8 +96,13 @@ async function runPlan(
   const request = await readRequest({ ...values, readText }, terminal, (build) => {
     buildOffers = build;
   });
+  const byFlag = (error: unknown): never => {
+    throw error instanceof Failure ? new Failure(withFlagNames(error.message, flags), error.exitCode) : error;
+  };
   const search = new Search(planner, rules, terminal);
-  const { plan: answer, request: asked } = await solveWithinLimits(request, (each) => search.plan(each));
+  const { plan: answer, request: asked } = await solveWithinLimits(request, (each) =>
+    search.plan(each),
+  ).catch(byFlag);
   sayHowFound(answer, search, terminal);
   if (values.out !== undefined) writeFileSync(values.out, `${JSON.stringify(answer, null, 2)}\n`);
 
@@ -107,7 +113,7 @@ async function runPlan(
     return explained(planner, asked, answer, {
       ...reasonsOf(values),
       ...(limit !== undefined && { workLimit: limit }),
-    });
+    }).catch(byFlag);
   };
   const report = async (): Promise<Report> => {
     terminal.status?.('Trying further steps...');

@@ -233,6 +233,29 @@ export function reasonsOf(values: {
   };
 }
 
+/**
+ * A list of a request's errors, with the given flags in place of the pointers to what they set. The solver and a
+ * service both list errors by pointer. An option from a file keeps its pointer.
+ */
+export function withFlagNames(errors: string, values: object): string {
+  const given = [
+    ...Object.entries<OptionFlag>(QUESTION_FLAGS).map(([name, { sets }]) => [
+      name,
+      `/options/${sets.replace('.', '/')}`,
+    ]),
+    ['empty', '/reasons/empty'],
+    ['explain-limit', '/reasons/workLimit'],
+  ].filter(([name]) => name in values);
+  return errors.replace(/(?<=^ {2})\/\S+(?=: )/gm, (pointer) => {
+    // The flag of a field follows that of its whole option.
+    const [name, root] = given.findLast(([, each]) => `${pointer}/`.startsWith(`${each}/`)) ?? [];
+    if (root === undefined) return pointer;
+    const part = pointer.slice(root.length + 1);
+    // The message quotes a list's item, so its index adds nothing.
+    return /^\d*$/.test(part) || part === name ? `--${name}` : `--${name} (${part})`;
+  });
+}
+
 export function wholeNumber(option: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (!/^\d{1,15}$/.test(text)) throw new UsageError(`${option} must be a non-negative integer, not ${text}`);

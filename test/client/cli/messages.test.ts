@@ -117,3 +117,25 @@ test('a resource that no node offers has no utilization', async () => {
     expect(text).not.toMatch(/memory/i);
   }
 });
+
+const ONE_NODE = { nodes: [{ name: 'a', pricePerHour: 1, allocatable: { cpu: 1 } }], workloads: [] };
+
+test.each([
+  ['--steps spot,x', '--steps: "x" is not one of'],
+  ['--alpha x', '--alpha: "x" is not'],
+  ['--headroom cpu=x', '--headroom (cpu): "x" is not'],
+  ['--replicas-per-slot 1 --nodes-per-slot x', '--nodes-per-slot: "x" is not'],
+  ['--drain x', '--drain: unknown node "x"'],
+  ['--reserve rollouts --reserve-nodes a,', '--reserve-nodes: '],
+  ['--explain --empty x', '--empty: unknown node "x"'],
+])('the error of %s names its flag', async (flags, expected) => {
+  const { code, err } = await restow('plan', file(ONE_NODE), ...flags.split(' '));
+  expect([code, err]).toEqual([2, expect.stringContaining(`1 error ${expected}`)]);
+});
+
+test('an error in a file is not blamed on a flag', async () => {
+  const request = file({ snapshot: ONE_NODE, options: { steps: ['x'] } });
+  expect((await restow('plan', request, '--steps', 'spot')).err).toContain('/options/steps/0: "x"');
+  const config = file({ drain: { nodes: ['x'] } });
+  expect((await restow('plan', file(ONE_NODE), '--config', config)).err).toContain('/options/drain/nodes/0');
+});
