@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { yamlText } from '../../src/input/yaml.ts';
+import { counted } from '../../src/model/values/counted.ts';
+import { someOf } from '../../src/planning/report/wording.ts';
 import { agentConfig } from '../agent/config.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS, readFile } from '../cluster/source.ts';
@@ -17,6 +19,7 @@ import { type Manifest, manifests, type Subject } from '../install/manifests.ts'
 import { workloads } from '../install/workloads.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
+import { labelled, widthOf } from '../terminal/layout.ts';
 import type { Command } from './command.ts';
 import { requireYes } from './consent.ts';
 
@@ -36,6 +39,14 @@ const FLAGS = {
 const HELP = `  --dry-run            print the objects and change nothing
   -y, --yes            skip the confirmation prompt
   --kubeconfig FILE, --context NAME  as in kubectl`;
+
+const NEXT = `
+Next: save a plan and apply it:
+  restow plan --out plan.json
+  restow apply plan.json`;
+const NEXT_WITH_AGENT = `
+Next: see what the agent does:
+  restow status`;
 
 export const install: Command = {
   summary: 'Install the roles and the admission policy that apply needs',
@@ -73,15 +84,17 @@ ${HELP}`,
       terminal.out(objects.map(yamlText).join('---\n'));
       return 0;
     }
-    await requireYes(`Install into ${kube.title}: ${titles(objects)}?`, values.yes, terminal);
+    await requireYes(`${inventory(objects)}\nInstall into ${kube.title}?`, values.yes, terminal);
     await make(kube, objects);
     // A narrower policy must take rights away.
     if (image !== undefined) await remove(kube, await staleBindings(kube, accountsOf(objects), objects));
-    terminal.say(`Installed: ${titles(objects)}`);
+    const say = (text: string): void => terminal.say(labelled('', text, widthOf(terminal), 0));
+    say(`Installed ${counted(objects.length, 'objects')}. --dry-run prints them.`);
     if (image === undefined && !(await isSweeperAlive(kube)))
-      terminal.say(
+      say(
         'No sweeper is running, so Deployments move by adoption and StatefulSets by eviction. To start one: install --image IMAGE, or kubectl restow sweep --every 10',
       );
+    terminal.say(agent ? NEXT_WITH_AGENT : NEXT);
     return 0;
   },
 };
@@ -112,11 +125,11 @@ ${HELP}`,
     const run = (await Journal.read(kube))?.progress.run;
     if (run !== undefined)
       throw new Failure(`run ${run} is not finished; resume, roll back or abort it first`);
-    await requireYes(`Remove from ${kube.title}: ${titles(objects)}?`, values.yes, terminal);
+    await requireYes(`${inventory(objects)}\nRemove from ${kube.title}?`, values.yes, terminal);
     // Bound to the policy of a later installation, they would gate pods again.
     await deleteAllBindings(kube);
     objects.push(...(await staleBindings(kube, accountsOf(objects), objects)));
-    terminal.say(`Removed: ${titles(await remove(kube, objects))}`);
+    terminal.say(`Removed ${counted((await remove(kube, objects)).length, 'objects')}.`);
     return 0;
   },
 };
@@ -153,4 +166,16 @@ function accountOf(text: string): Subject {
 
 function titles(objects: ReturnType<typeof manifests>): string {
   return objects.map(({ kind, metadata: { name } }) => `${kind} ${name}`).join(', ');
+}
+
+/** One line for each kind. */
+function inventory(objects: readonly Manifest[]): string {
+  return Array.from(
+    Map.groupBy(objects, ({ kind }) => kind),
+    ([kind, some]) =>
+      `  ${kind}: ${someOf(
+        some.map(({ metadata }) => metadata.name),
+        45,
+      )}`,
+  ).join('\n');
 }
