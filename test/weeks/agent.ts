@@ -8,6 +8,7 @@ import { Agent } from '../../client/agent/agent.ts';
 import { type ClusterView, viewCluster } from '../../client/agent/cluster-view.ts';
 import { type AgentConfig, agentConfig } from '../../client/agent/config.ts';
 import { Kube } from '../../client/cluster/kube.ts';
+import { status } from '../../client/commands/status.ts';
 import { embedded } from '../../client/planner/embedded.ts';
 import type { MemoryKube } from '../client/memory-kube.ts';
 import { Clock } from './clock.ts';
@@ -42,6 +43,7 @@ export async function settle(store: MemoryKube, seen: number, reconcile: () => v
 }
 
 export class SimulatedAgent {
+  isWorking = false;
   readonly #store: MemoryKube;
   readonly #say: (line: string) => void;
   readonly #folder = mkdtempSync(join(tmpdir(), 'restow-week-'));
@@ -97,7 +99,25 @@ export class SimulatedAgent {
     const terminal = { say, out: say, confirm: async () => false, env: {} };
     const connection = { kubeconfig: join(this.#folder, 'kubeconfig') };
     const agent = new Agent(store.kube, connection, config, terminal, { viewCluster: view, reports: false });
-    void agent.work(new AbortController().signal);
+    const end = new AbortController();
+    process.once('SIGTERM', () => end.abort());
+    this.isWorking = true;
+    void agent.work(end.signal).then(() => {
+      this.isWorking = false;
+    });
+  }
+
+  /** The output of `restow status`. */
+  async status(): Promise<string> {
+    const parts: string[] = [];
+    const terminal = {
+      say: () => undefined,
+      out: (text: string) => parts.push(text),
+      confirm: async () => false,
+      env: {},
+    };
+    await status.run(['--kubeconfig', join(this.#folder, 'kubeconfig')], terminal);
+    return parts.join('');
   }
 
   stop(): void {

@@ -75,14 +75,18 @@ export class ModelCluster {
     while (this.nextEventAt <= Date.now()) this.#agenda.shift()?.act();
   }
 
-  addNode(cores: number): void {
-    const name = `node-${++this.#serial}`;
+  addNode(
+    cores: number,
+    name = `node-${++this.#serial}`,
+    price = cores / 20,
+    zone = `zone-${this.#serial % 3}`,
+  ): void {
     const labels = {
       'kubernetes.io/hostname': name,
-      [ZONE]: `zone-${this.#serial % 3}`,
+      [ZONE]: zone,
       ...(this.#hasAutoscaler && { 'karpenter.sh/nodepool': 'default' }),
     };
-    const annotations = { 'restow.dev/price-per-hour': `${cores / 20}` };
+    const annotations = { 'restow.dev/price-per-hour': `${price}` };
     const made: Node = node(name, { cpu: `${cores}` }, { labels, annotations });
     const finalizers = this.#hasAutoscaler ? ['karpenter.sh/termination'] : [];
     this.store.put({ ...made, metadata: { ...made.metadata, finalizers } });

@@ -3,6 +3,7 @@ import { readFlags } from '../../client/terminal/flags.ts';
 import type { Check } from './judge.ts';
 import { playDay } from './ordinary/day.ts';
 import { guidedPolicy } from './ordinary/guide.ts';
+import { playScenario, SCENARIOS } from './scenarios.ts';
 import { playWeek } from './week.ts';
 
 const isLong = Boolean(process.env['RESTOW_LONG']);
@@ -25,6 +26,11 @@ function tell(isOk: boolean, text: string): void {
   );
 }
 
+for (const scenario of values.without ? [] : SCENARIOS)
+  await playScenario(scenario, log).then(
+    () => tell(true, scenario.name),
+    (error: Error) => tell(false, `${scenario.name}\n${error.stack}`),
+  );
 for (const seed of values.without ? [] : seeds) {
   const { faults, counts } = await playWeek(seed, Number(values.days), log);
   tell(

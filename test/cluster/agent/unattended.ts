@@ -136,38 +136,6 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
     assert.deepEqual(await user.cordoned(), ['a']);
   },
 
-  async 'its reserve covers the peak of an HPA, and a workload that it may not move'(user) {
-    await user.autoscale('d');
-    await user.scale('d', 20);
-    await user.install('mode=report');
-    await user.cycle(/ReportMode/);
-    await user.install();
-    await user.scale('d', 2);
-    await user.settle();
-    assert.match(await user.cycle(/Reason/), /SurplusWait: a(, b)? can be removed/);
-    await user.api.delete(`${SYSTEM}/configmaps/restow-agent`);
-    await user.cycle(/SurplusWait: a, b, c/);
-    const preference = {
-      matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['d', 'e'] }],
-    };
-    const template = {
-      metadata: { labels: { app: 'db' }, annotations: QUICK_PODS },
-      spec: {
-        containers: [{ name: 'main', image: 'db', resources: { requests: { cpu: '4500m' } } }],
-        affinity: {
-          nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] },
-        },
-      },
-    };
-    await user.api.post(`${APPS}/statefulsets`, {
-      metadata: { name: 'db' },
-      spec: { replicas: 2, selector: { matchLabels: { app: 'db' } }, template },
-    });
-    await user.settle();
-    await user.assertOn('d,e', 'db');
-    assert.match(await user.cycle(/Reason/), /Running: a(, b)? can be removed/);
-  },
-
   async 'it plans around a workload whose new pods cannot start'(user) {
     const [{ metadata }] = await user.pods('a');
     // A change of the ReplicaSet would be rolled back, so the Deployment is paused and changed with it.
@@ -200,7 +168,9 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
     );
   },
 
-  async 'it holds for a failing health query, with credentials from a Secret, and for unready nodes'(user) {
+  async 'it holds for a failing health query, with credentials from a Secret, a closed window and unready nodes'(
+    user,
+  ) {
     const prometheus = createServer((request, response) => {
       const result = request.url?.includes('healthy') ? [{ metric: {}, value: [0, '0'] }] : [];
       response.statusCode = request.headers['x-scope-orgid'] === 'shop' ? 200 : 401;
@@ -222,6 +192,9 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
       prometheus.closeAllConnections();
     }
     assert.match(await user.cycle(/Reason/), /StaleView: cannot read/);
+    const hour = (later: number) => `${(new Date().getUTCHours() + later) % 24}:00`.padStart(5, '0');
+    await user.install(`agent.config.policy.soak=5s,agent.config.policy.windows={${hour(3)}-${hour(4)}}`);
+    await user.cycle(/Reason: Window/);
     await user.install();
     await user.cycle(/SurplusWait/);
     for (const name of ['b', 'c']) {
@@ -267,24 +240,6 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
       return (await user.nodes()).length === 1;
     });
     assert.equal(most, 1);
-  },
-
-  async 'a closed window ends the run, removes the emptied nodes and lifts the shield'(user) {
-    await user.joinPool();
-    // The soak keeps the run between two slots while the window is closed.
-    await user.install(`${KARPENTER},agent.config.policy.soak=5s`);
-    await user.cycle(/SurplusWait/);
-    await user.cycle(/Running/);
-    await user.awaitJournal('soak');
-    await user.stop();
-    const hour = (later: number) => `${(new Date().getUTCHours() + later) % 24}:00`.padStart(5, '0');
-    await user.install(`${KARPENTER},agent.config.policy.windows={${hour(3)}-${hour(4)}}`);
-    const text = await user.cycle(/Reason: Window[\s\S]*Last plan: failed/);
-    assert.match(text, /^No run in progress[\s\S]*the wait ends in [23]h[\s\S]*widen policy.windows/);
-    assert.doesNotMatch(text, /Backing off/);
-    const deleting = await user.deleting();
-    assert.ok(deleting.length > 0 && deleting.length < 4, `${deleting}`);
-    assert.deepEqual(await user.marks(), []);
   },
 };
 

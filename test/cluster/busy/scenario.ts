@@ -5,6 +5,7 @@ import type { Api, KubernetesObject, List } from '../api.ts';
 import { Bed } from '../bed.ts';
 import type { Cases } from '../cases.ts';
 import { type Ended, startClient } from '../client.ts';
+import { marksOf } from '../marks.ts';
 import { isReady, type Pod } from '../pods.ts';
 import { Proxy } from '../proxy.ts';
 import { planFor } from '../runs/run.ts';
@@ -172,24 +173,12 @@ export class Driver {
 
   /** Marks of a run on nodes, Deployments and pods. */
   async marks(): Promise<string[]> {
-    const mark =
-      /restow.dev\/(surge|cordoned-by|shielded-by|placement|steering)|scale-down-disabled|do-not-disrupt":"true|pod-deletion-cost/;
     const lists = await Promise.all(
       ['/api/v1/nodes', '/apis/apps/v1/deployments', '/api/v1/pods'].map((path) =>
         this.api.get<List<Pod>>(path),
       ),
     );
-    return lists
-      .flatMap(({ items }) => items)
-      .flatMap(({ metadata, spec }) => {
-        const isOrphan =
-          metadata.annotations?.['restow.dev/move'] &&
-          !metadata.ownerReferences?.some(({ controller }) => controller);
-        const found = isOrphan
-          ? 'no controller'
-          : mark.exec(JSON.stringify([metadata.annotations, spec]))?.[0];
-        return found === undefined || metadata.deletionTimestamp ? [] : [`${metadata.name} has ${found}`];
-      });
+    return marksOf(lists.flatMap(({ items }) => items));
   }
 
   /** Backdates the lease, as if the client had crashed that long ago. */
