@@ -1,8 +1,8 @@
 /** Follows the nodes that runs set out to remove, because their saving is achieved only when they are gone. */
 import type { Node } from 'kubernetes-types/core/v1';
-import { formatMoney, money } from '../../src/model/decimal.ts';
+import { formatMoney } from '../../src/model/decimal.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { someOf } from '../../src/planning/report/wording.ts';
+import { someOf, sumOfPrices } from '../../src/planning/report/wording.ts';
 import { awaitsRemoval, isOverdue, isTerminating } from '../execute/nodes/emptied-label.ts';
 import { nodeNamed } from '../execute/observe/nodes.ts';
 import type { Approval } from '../execute/plan/approval.ts';
@@ -29,9 +29,8 @@ export function endedRemovals(
       : 'staying';
   });
   const line = (outcome: string, some: readonly LeavingNode[]): string[] => {
-    const total = some.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
     const isPriced = some.every(({ pricePerHour }) => pricePerHour !== undefined);
-    const price = isPriced ? `, priced at ${formatMoney(total)} ${currency} an hour` : '';
+    const price = isPriced ? `, priced at ${formatMoney(sumOfPrices(some))} ${currency} an hour` : '';
     return some.length > 0 ? [`${outcome}: ${someOf(some.map(({ name }) => name))}${price}`] : [];
   };
   return {

@@ -1,7 +1,7 @@
-import { money } from '../../src/model/decimal.ts';
 import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
+import { sumOfPrices } from '../../src/planning/report/wording.ts';
 import type { ClusterState } from '../cluster/source.ts';
 import { unsupported } from '../execute/plan/capabilities.ts';
 import type { Finding } from './finding.ts';
@@ -17,11 +17,10 @@ export function pinnedShare(cluster: ClusterState, ungated?: string): Finding[] 
   );
   if (pinned.length === 0) return [];
   const held = new Set(pinned.map(({ node }) => node));
-  const bill = (some: typeof nodes) =>
-    some.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
-  const isPriced = nodes.every(({ pricePerHour }) => pricePerHour !== undefined) && bill(nodes) > 0n;
+  const bill = sumOfPrices(nodes);
+  const isPriced = nodes.every(({ pricePerHour }) => pricePerHour !== undefined) && bill > 0n;
   const share = isPriced
-    ? `, ${(100n * bill(nodes.filter(({ name }) => held.has(name)))) / bill(nodes)} % of the bill`
+    ? `, ${(100n * sumOfPrices(nodes.filter(({ name }) => held.has(name)))) / bill} % of the bill`
     : '';
   const causes = new Set<string>(cluster.immovable.map(({ reason }) => reason));
   if (impossible.size > 0) causes.add('not supported by apply on this cluster');

@@ -6,6 +6,7 @@ import { byName, occupiedNodes, totalReplicas } from '../model/replicas/placemen
 import { replicasOf } from '../model/replicas/replicas.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
 import { type Workload, workloadKey } from '../model/snapshot.ts';
+import { hostsOf } from './hosts.ts';
 import { ownerKey } from './rebind.ts';
 import { type Solve, type Solved, solveWithinLimits } from './solve-request.ts';
 
@@ -91,7 +92,9 @@ export async function decide(
   if (now - surplus.since < damping.surplusFor) return { surplus };
   const found = damping.ending?.length ? await best(request) : hoped;
   if (isFarBelow(found.saving, money(surplus.saving))) {
-    const closing = hostsOf(request, damping.ending).filter((name) => hoped.nodes.includes(name));
+    const closing = [...hostsOf(request.snapshot, damping.ending)].filter((name) =>
+      hoped.nodes.includes(name),
+    );
     if (closing.length > 0) return { surplus, closing };
   }
   const proven = withinSaving(found, money(surplus.saving));
@@ -165,15 +168,6 @@ function withEndingMovable({ snapshot, options }: PlanRequest, ending: readonly 
     };
   });
   return { snapshot: { ...snapshot, workloads }, options };
-}
-
-function hostsOf({ snapshot }: PlanRequest, workloads: readonly string[] = []): string[] {
-  return [
-    ...occupiedNodes({
-      ...snapshot,
-      workloads: snapshot.workloads.filter((each) => workloads.includes(workloadKey(each))),
-    }),
-  ];
 }
 
 /** The request within the cooldown and the moves that are left. */

@@ -10,6 +10,7 @@ import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { type Node, refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
+import { hostsOf } from '../hosts.ts';
 import type { Blocker } from './format.ts';
 import { monthlyAmount, sumOfPrices } from './wording.ts';
 
@@ -34,11 +35,7 @@ interface Hold {
 export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
   const all = [...nodeHolds(snapshot), ...podHolds(snapshot, plan)];
   const onNode = Map.groupBy(all, ({ node }) => node);
-  const excluded = new Set(plan.options.exclude.workloads.map((ref) => refKey(ref)));
-  const ofExcluded = occupiedNodes({
-    ...snapshot,
-    workloads: snapshot.workloads.filter((each) => excluded.has(workloadKey(each))),
-  });
+  const ofExcluded = hostsOf(snapshot, plan.options.exclude.workloads);
   const blockers = Array.from(
     Map.groupBy(all, ({ cause }) => cause),
     ([cause, holds]): Blocker => {

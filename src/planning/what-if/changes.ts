@@ -4,7 +4,7 @@ import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../input/reco
 import { isLive } from '../../kubernetes/pods/live.ts';
 import { parseQuantity } from '../../model/quantity.ts';
 import { keyOf, metadataOf, namespaceOf, type Objects } from './manifests.ts';
-import { type OperatedPods, operatedPods } from './operators.ts';
+import { type OperatedPods, operatedPods, SCHEDULING } from './operators.ts';
 
 /** How many pods a rollout may lack, and how many it may have beyond its replicas. */
 export interface Pace {
@@ -193,14 +193,7 @@ function revisionOf(template: JsonRecord): string {
     amountsOf(container),
     recordsIn(container['ports']).flatMap(({ hostPort }) => hostPort ?? []),
   ]);
-  const fields = [
-    'nodeSelector',
-    'affinity',
-    'tolerations',
-    'topologySpreadConstraints',
-    'resources',
-    'priorityClassName',
-  ];
+  const fields = [...SCHEDULING, 'resources'];
   const given = fields.map((field) => (Object.keys(spec[field] ?? {}).length > 0 ? spec[field] : null));
   return JSON.stringify([containers, given, recordAt(template, 'metadata', 'labels')], (_, value) =>
     isRecord(value) ? Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)) : value,

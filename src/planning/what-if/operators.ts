@@ -13,7 +13,7 @@ export interface OperatedPods {
 
 type Operator = (name: string, spec: JsonRecord, resource: JsonRecord, objects: Objects) => OperatedPods[];
 
-const SCHEDULING = [
+export const SCHEDULING = [
   'nodeSelector',
   'affinity',
   'tolerations',
