@@ -131,8 +131,8 @@ describe('npm run plan', () => {
       '/snapshot/workloads: ',
     ],
     ['options in the file', { snapshot, options: { maxSlots: -1 } }, [], '/options/maxSlots: '],
-    ['options on the command line', snapshot, ['--latency-in', 'never'], '/options/latencyIn: '],
-  ])('prints the pointers of input errors in %s, with exit code 2', async (_, body, args, pointer) => {
+    ['options on the command line', snapshot, ['--latency-in', 'never'], '--latency-in: '],
+  ])('prints the place of input errors in %s, with exit code 2', async (_, body, args, pointer) => {
     const { exitCode, stdout, stderr } = await plan(['-', ...args], JSON.stringify(body));
     expect([exitCode, stdout]).toEqual([2, '']);
     expect(stderr).toMatch(/^error: (-|the request): 1 error\n/);
