@@ -195,6 +195,9 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
     const hour = (later: number) => `${(new Date().getUTCHours() + later) % 24}:00`.padStart(5, '0');
     await user.install(`agent.config.policy.soak=5s,agent.config.policy.windows={${hour(3)}-${hour(4)}}`);
     await user.cycle(/Reason: Window/);
+    // The wait for the surplus has begun, and would be over at the next cycle.
+    await user.stop();
+    await user.api.delete(`${SYSTEM}/configmaps/restow-agent`);
     await user.install();
     await user.cycle(/SurplusWait/);
     for (const name of ['b', 'c']) {
