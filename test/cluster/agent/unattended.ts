@@ -171,16 +171,18 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
   async 'it holds for a failing health query, with credentials from a Secret, a closed window and unready nodes'(
     user,
   ) {
+    // The chart creates the Secret's namespace.
+    await user.install();
+    await user.api.post(`${SYSTEM}/secrets`, {
+      metadata: { name: 'tenant' },
+      stringData: { headers: 'X-Scope-OrgID: shop' },
+    });
     const prometheus = createServer((request, response) => {
       const result = request.url?.includes('healthy') ? [{ metric: {}, value: [0, '0'] }] : [];
       response.statusCode = request.headers['x-scope-orgid'] === 'shop' ? 200 : 401;
       response.end(JSON.stringify({ status: 'success', data: { resultType: 'vector', result } }));
     }).listen(0, '127.0.0.1');
     await once(prometheus, 'listening');
-    await user.api.post(`${SYSTEM}/secrets`, {
-      metadata: { name: 'tenant' },
-      stringData: { headers: 'X-Scope-OrgID: shop' },
-    });
     const url = `http://127.0.0.1:${(prometheus.address() as AddressInfo).port}`;
     try {
       await user.install(
