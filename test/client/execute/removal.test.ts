@@ -164,6 +164,16 @@ describe("Cluster Autoscaler's soft taint", () => {
     expect((await statesAfter(30, store))[0]).toBe('open outstayed');
   });
 
+  test.each([
+    ['is shielded if the plan moves pods to it', 'ab', 'true'],
+    ['is otherwise left to the autoscaler', 'b', undefined],
+  ])('marks a node that %s', async (_, involved, expected) => {
+    const store = await tainted();
+    await shield(store.kube, 'run', poolsOf(new Set(involved), store.all('nodes')));
+    const [{ metadata }] = store.all('nodes');
+    expect(metadata?.annotations?.['cluster-autoscaler.kubernetes.io/scale-down-disabled']).toBe(expected);
+  });
+
   test('ends the wait when it is taken off a node that pods use', async () => {
     const store = await tainted();
     store.put({ ...store.all<Node>('nodes')[0], spec: {} });
@@ -251,6 +261,16 @@ test('without a remover, the end of a run also names the nodes that were empty b
   expect((await ended(new MemoryKube(...NODES, pod('new', 'c')), spec)).said).toMatch(
     /them: a\nEmpty before.*: b\nNext: remove/,
   );
+});
+
+test.each([
+  [['a'], /them: a\nAfter the maintenance: kubectl uncordon a$/],
+  [
+    ['a', 'b'],
+    /them: a, b\nNext: remove these machines \(b\) .*\nAfter the maintenance: kubectl uncordon a$/,
+  ],
+])('a run that empties %j does not advise to remove the node of --drain', async (drain, expected) => {
+  expect((await ended(new MemoryKube(...NODES), runSpec({}, drain, ['a']))).said).toMatch(expected);
 });
 
 test('a node that is closed for its Jobs reopens in time, unless a run has emptied it', async () => {
