@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { DEFAULT_WORK_LIMIT, type Options } from '../../src/model/options.ts';
 import type { TypeLimit } from '../../src/model/problem/type-limit.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { SMALL } from '../../src/solver/auto/tuning.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { decodeRun, encodeRun } from '../../src/solver/run-state.ts';
 import { nextStep, type Run, runStrategy } from '../../src/solver/run-strategy.ts';
@@ -48,7 +49,7 @@ test('a reserve for node loss makes a smaller type the best, although it costs m
 test('a search that is stored after every short step chooses the same types', async () => {
   const openable = catalogOf(machineTypes(2), 5);
   const { problem, strategy } = await prepare(
-    fleetSnapshot(drawFleet(30, 1)),
+    fleetSnapshot(drawFleet(50, 1)),
     { ...options, openable },
     'test',
   );
@@ -56,6 +57,7 @@ test('a search that is stored after every short step chooses the same types', as
   while (!run?.done)
     run = decodeRun(encodeRun(await nextStep(problem, strategy, DEFAULT_WORK_LIMIT, engine, run, 40_000)));
   const whole = await runStrategy(problem, strategy, DEFAULT_WORK_LIMIT, engine);
+  expect(problem.groups).toBeGreaterThan(SMALL);
   expect(run.typeSearch?.ranked).toHaveLength(1);
   expect([run.best, run.work]).toEqual([whole.schedule, whole.work]);
 });

@@ -124,12 +124,12 @@ function* setNodes(
   return true;
 }
 
-/** The moves of a packing that opens more types than the limit allows. Annealing it would be wasted. */
+/** The moves of a packing that opens too many types. Annealing it pays only where single replicas decide the best type. */
 function excessMix(
   { problem, replicas, isRelaxation }: Context,
   { visitors }: Packing,
 ): Schedule | undefined {
-  if (!problem.typeLimit || !isRelaxation) return undefined;
+  if (!problem.typeLimit || !isRelaxation || problem.groups <= SMALL) return undefined;
   const rows = visitors.flatMap((some, node) =>
     some.map((one) => [replicas.group[one], node, 1, 1] as const),
   );
