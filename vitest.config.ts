@@ -31,6 +31,7 @@ const PROPERTIES = [
   'test/web/report.test.ts',
   'test/client/cli/first-screen.test.ts',
   'test/client/threads.test.ts',
+  'test/client/execute/repair-reserve.test.ts',
 ];
 
 const ON_NODE = {

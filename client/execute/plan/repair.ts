@@ -35,7 +35,7 @@ export interface Repaired {
 /** About half a second for each search, well within a lease renewal. */
 const WORK_LIMIT = 500_000;
 /** Approved moves stay even if fewer would do. This may grow to nearly 100 %, which only a node that stays exceeds. */
-const ANY_GAP_PPM = 840_000;
+const ANY_GAP_PPM = 890_000;
 
 /** Keeps as much of the plan as still holds, and finds moves for whatever else is on the nodes to empty. */
 export async function repair(input: RepairInput): Promise<Repaired> {
@@ -82,8 +82,8 @@ export async function repair(input: RepairInput): Promise<Repaired> {
 }
 
 /**
- * Tries what is left of the plan, and the solver's repair of it. Returns the cheapest result, which may
- * be no moves, and the nodes that could be emptied but for the reserve.
+ * Tries what is left of the plan, the solver's repair of it, and a new plan, until one empties every node. Returns the
+ * cheapest result, which may be no moves, and the nodes that could be emptied but for the reserve.
  */
 async function searchRepair(
   input: RepairInput,
@@ -94,15 +94,17 @@ async function searchRepair(
   const kept = withoutPods(plannedSlots, (move) => blockers.has(move.from) || pinned.has(podKey(move)));
   const holds = isValid(input, kept);
   if (drain.length === 0) return { slots: holds ? kept : await reachablePart(input, kept) };
-  const candidates = holds ? [kept] : [];
-  if (!holds || unemptiedNodes(input, kept).length > 0) candidates.push(await drainFrom(input, kept));
+  const wanted = unemptiedNodes(input, []);
   const reserved = new Set<string>();
-  const safe = candidates.map((candidate) => {
-    const slots = withoutUselessMoves(input, candidate);
-    const part = withinReserve(input, slots);
-    for (const node of inUseAfter(input, part).difference(inUseAfter(input, slots))) reserved.add(node);
-    return part === slots || isValid(input, part) ? part : [];
-  });
+  const safe = holds ? [await securedPart(input, kept, reserved)] : [];
+  const attempt = async (start: readonly RunSlot[], rules?: Options): Promise<void> => {
+    if (safe.every((slots) => unemptiedNodes(input, slots).length > 0))
+      safe.push(await securedPart(input, await drainFrom(input, start, wanted, rules), reserved));
+  };
+  await attempt(kept);
+  // The solver's reserve is stricter than the run's, and lacks the cordoned nodes, so it is only a second try.
+  if (reserved.size > 0) await attempt(kept, { reserve: input.approval.reserve?.parts });
+  if (kept.length > 0) await attempt([]);
   const scored = [[], ...safe].map((slots) => {
     const inUse = inUseAfter(input, slots);
     // Without prices, the result that empties the most approved nodes wins.
@@ -117,6 +119,24 @@ async function searchRepair(
   return { slots, reserved };
 }
 
+/** The part of valid slots that keeps the reserve. @param reserved collects the nodes that stay for it */
+async function securedPart(
+  input: RepairInput,
+  valid: readonly RunSlot[],
+  reserved: Set<string>,
+  retries = 2,
+): Promise<readonly RunSlot[]> {
+  const slots = withoutUselessMoves(input, valid);
+  const part = withinReserve(input, slots);
+  const inUse = inUseAfter(input, part);
+  for (const node of inUse.difference(inUseAfter(input, slots))) reserved.add(node);
+  if (part === slots || isValid(input, part)) return part;
+  if (retries === 0) return [];
+  // The moves that remain counted on those that were dropped.
+  const nodes = unemptiedNodes(input, []).filter((node) => !inUse.has(node));
+  return securedPart(input, await drainFrom(input, part, nodes), reserved, retries - 1);
+}
+
 /** Slots that reach as much of the given slots' final placement as possible, in any order. */
 async function reachablePart(input: RepairInput, slots: readonly RunSlot[]): Promise<readonly RunSlot[]> {
   const { snapshot } = input;
@@ -127,12 +147,16 @@ async function reachablePart(input: RepairInput, slots: readonly RunSlot[]): Pro
 }
 
 /** Slots that empty the nodes, with as many of the given moves as still hold: the solver's option `from`. */
-async function drainFrom(input: RepairInput, slots: readonly RunSlot[]): Promise<readonly RunSlot[]> {
-  const nodes = unemptiedNodes(input, []);
+async function drainFrom(
+  input: RepairInput,
+  slots: readonly RunSlot[],
+  nodes: string[],
+  rules: Options = {},
+): Promise<readonly RunSlot[]> {
   if (nodes.length === 0) return [];
   const keep = [...occupiedNodes(input.snapshot)].filter((node) => !nodes.includes(node));
   const from = { moves: startFrom({ slots }).moves, emptied: nodes, gapPpm: ANY_GAP_PPM };
-  return solved(input, { drain: { nodes }, keep: { nodes: keep }, from });
+  return solved(input, { ...rules, drain: { nodes }, keep: { nodes: keep }, from });
 }
 
 /** What the solver finds within the run's allowance. No moves, if the checker refuses that. */

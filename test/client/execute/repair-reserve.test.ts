@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { approve, movesOf } from '../../../client/execute/plan/approval.ts';
+import { repair } from '../../../client/execute/plan/repair.ts';
+import { keepsReserve } from '../../../client/execute/plan/reserve.ts';
+import { rewind } from '../../../client/execute/plan/run-start.ts';
+import { perSlotOptions } from '../../../client/execute/plan/slot-check.ts';
+import { embedded } from '../../../client/planner/embedded.ts';
+import { drawFleet, fleetSnapshot } from '../../generate/fleet.ts';
+
+const before = fleetSnapshot(drawFleet(14, 1, { hasRules: true }));
+const plan = await embedded.plan({
+  snapshot: before,
+  options: { reserve: { rollouts: true, nodeLoss: true } },
+});
+const approval = approve(plan, before);
+
+test.each(approval.targets)(
+  'with the target %s cordoned, a repair keeps the reserve and a saving',
+  async (target) => {
+    const nodes = before.nodes.map((node) => ({ ...node, unschedulable: node.name === target }));
+    const snapshot = { ...before, nodes };
+    const input = {
+      snapshot,
+      start: () => rewind(snapshot, [], movesOf(plan.slots)),
+      options: perSlotOptions(plan),
+      approval,
+      plannedSlots: plan.slots,
+      drain: approval.drain,
+      blockers: new Map(),
+      pinned: new Map(),
+      isSettling: false,
+      movesLeft: approval.maxMoves,
+    };
+    const { slots, skipped, drift } = await repair(input);
+    expect(drift).not.toEqual([]);
+    expect(skipped.size).toBeLessThan(approval.drain.length);
+    expect(keepsReserve(input, slots)).toBe(true);
+  },
+);
