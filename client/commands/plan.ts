@@ -103,7 +103,7 @@ async function runPlan(
   const { plan: answer, request: asked } = await solveWithinLimits(request, (each) =>
     search.plan(each),
   ).catch(byFlag);
-  sayHowFound(answer, search, terminal);
+  sayHowFound({ request, plan: answer }, search, terminal);
   if (values.out !== undefined) writeFileSync(values.out, `${JSON.stringify(answer, null, 2)}\n`);
 
   const solved: Solved = { request, plan: answer };
@@ -155,12 +155,15 @@ async function withCluster(report: Report, values: PlanValues): Promise<Report> 
   };
 }
 
-function sayHowFound(answer: Plan, search: Search, terminal: Terminal): void {
+function sayHowFound({ request, plan: answer }: Solved, search: Search, terminal: Terminal): void {
   if (search.stoppedBy && answer.stoppedBy === 'work-limit')
     terminal.say(
       `Stopped by ${search.stoppedBy}. --work-limit ${answer.options.workLimit} reproduces this plan.`,
     );
-  if (leavesEarlier(answer))
+  const { strategy, repair, makeRoom } = answer.options;
+  if (request.options.from && (strategy !== 'auto' || repair || makeRoom))
+    terminal.say('--from has no effect with --repair, --make-room or another strategy than auto.');
+  else if (leavesEarlier(answer))
     terminal.say('--from: most of its moves no longer fit, or are clearly worse, so this is a new plan.');
 }
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { formatMoney, MONEY_SCALE, minBigint, money, parseMoney } from './decimal.ts';
 import { choices, type ResolvedChoices, resolveChoices } from './options/choices.ts';
+import { withComparableGap } from './options/from.ts';
 import { withoutPlaceholders } from './options/placeholders.ts';
 import { mayShrink, separatePools } from './options/separate-pools.ts';
 import { Steps } from './options/steps.ts';
@@ -176,7 +177,7 @@ export function resolveOptions(given: Snapshot, options: Options): ResolvedOptio
   const mayMove = { exclude, allowRecreate, restarts: options.restarts };
   const { movable, down } = countMovable(snapshot, mayMove);
   const objective = options.objective ?? { kind: 'weighted' as const };
-  return {
+  return withComparableGap<ResolvedOptions>({
     objective:
       objective.kind === 'lexicographic'
         ? { kind: 'lexicographic' }
@@ -198,5 +199,5 @@ export function resolveOptions(given: Snapshot, options: Options): ResolvedOptio
     keepSpread: options.keepSpread ?? DEFAULT_KEEP_SPREAD,
     savingCurve: options.savingCurve ?? false,
     ...resolveChoices(snapshot, options, movable),
-  };
+  });
 }

@@ -51,7 +51,8 @@ test("a work limit, such as the agent's, does not force a full search", async ()
 });
 
 test('a drain keeps the earlier moves, and also empties a node that they fill', async () => {
-  const drained = (nodes: string[]) => planOf(snapshot, { reserve, from, drain: { nodes } });
+  const { optionsHash: _, ...trusted } = from;
+  const drained = (nodes: string[]) => planOf(snapshot, { reserve, from: trusted, drain: { nodes } });
   expect((await drained(from.emptied?.slice(0, 1) ?? [])).slots).toEqual(earlier.slots);
   const { to } = from.moves[0];
   const plan = await drained([to]);
@@ -85,6 +86,16 @@ test('the moves that a repair adds keep a soft spread', async () => {
   expect(placement.slice(1).map((each) => each.nodes)).toEqual([{ b: 1, c: 1 }, { b: 2 }]);
 });
 
+test.each<Options>([{ maxMoves: 25 }, { maxSlots: 1 }])(
+  'the gap of a plan with %j does not spare the next plan its search',
+  async (other) => {
+    const poor = await planOf(snapshot, { reserve, ...other });
+    const plan = await planOf(snapshot, { reserve, from: startFrom(poor) });
+    expect(valueOf(poor)).toBeGreaterThan(1.01 * valueOf(earlier));
+    expect([plan.options.from?.gapPpm, plan.cost.after]).toEqual([0, earlier.cost.after]);
+  },
+);
+
 test('a clearly better plan replaces a poor one', async () => {
   const poor = await planOf(snapshot, { maxMoves: 25, workLimit: 5000 });
   const plan = await planOf(snapshot, { from: startFrom(poor), workLimit: 20_000 });
@@ -115,7 +126,9 @@ test('every twentieth plan gets a full search', () => {
 
 test('a plan that has left the earlier one counts as a full search', () => {
   const moves = from.moves.map((move) => ({ ...move, to: 'gone' }));
-  expect(startFrom({ ...earlier, options: { from: { ...from, moves, age: 7 } } })).toEqual(from);
+  expect(
+    startFrom({ ...earlier, options: { ...earlier.options, from: { ...from, moves, age: 7 } } }),
+  ).toEqual(from);
 });
 
 test('a request may bring the whole plan, whose faults are reported in their place', () => {

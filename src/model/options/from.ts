@@ -3,6 +3,7 @@ import { LIMITS } from '../limits.ts';
 import { byName } from '../replicas/placement.ts';
 import { refKey } from '../snapshot.ts';
 import { NodeName } from '../values/names.ts';
+import { isRecord } from '../values/records.ts';
 
 const EarlierMove = z
   .strictObject({
@@ -27,6 +28,10 @@ export const From = z
       .max(1_000_000)
       .optional()
       .describe('The gap that the last full search reached, in millionths. Default 0.'),
+    optionsHash: z
+      .int32()
+      .optional()
+      .describe('Stands for the options under which `gapPpm` was reached. Under others, that counts as 0.'),
     age: z.int().min(0).max(1_000_000).optional().describe('Plans since the last full search. Default 0.'),
   })
   .meta({
@@ -42,7 +47,7 @@ export const CLEAR_GAIN_PPM = 7500;
  * How much the gap may grow without a search: these millionths, and a share of itself. Part of the growth is the bound's,
  * and where gaps are large, two full searches differ by as much.
  */
-const GROWTH = { ppm: 12_500, share: 1 / 6 };
+const GROWTH = { ppm: 12_500, share: 0.1 };
 /** Every plan of this age gets a full search. */
 const MOST_AGE = 20;
 /** A search that was cut short with less work says nothing about the gap that a full one reaches. */
@@ -83,8 +88,37 @@ export function startFrom(plan: Earlier): From {
     emptied: slots.flatMap(({ emptied = [] }) => emptied),
     spare: reserve?.nodes.map(({ node }) => node) ?? [],
     gapPpm: isCutShort ? 0 : Math.min(Math.round(gap * 1e6), last?.gapPpm ?? Infinity),
+    ...(options && { optionsHash: optionsHashOf(options) }),
     age: (last?.age ?? 0) + 1,
   };
+}
+
+/** The options that ask no other question. */
+const INCIDENTAL: readonly string[] = ['from', 'workLimit', 'savingCurve'];
+
+/** Defaults follow the cluster, so numbers and the lengths of lists count only to a factor of two. */
+function optionsHashOf(options: object): number {
+  const outline = (value: unknown, depth: number): string => {
+    if (isRecord(value) && depth < 3) {
+      const given = Object.keys(value).filter((key) => value[key] !== undefined && !INCIDENTAL.includes(key));
+      return given
+        .sort()
+        .map((key) => `${key}(${outline(value[key], depth + 1)})`)
+        .join();
+    }
+    const size = Array.isArray(value) ? value.length : value;
+    if (typeof size === 'number') return String(Math.clz32(size));
+    // Amounts, such as the price of a move, are texts.
+    return typeof size === 'object' ? '' : String(size).replaceAll(/[\d.]/g, '');
+  };
+  return [...outline(options, 0)].reduce((hash, char) => (Math.imul(hash, 31) + char.charCodeAt(0)) | 0, 0);
+}
+
+/** A gap that was reached with another strategy, or under other limits, must not spare these options their search. */
+export function withComparableGap<Resolved extends { readonly from?: From }>(options: Resolved): Resolved {
+  const { from } = options;
+  if (from?.optionsHash === undefined || from.optionsHash === optionsHashOf(options)) return options;
+  return { ...options, from: { ...from, gapPpm: 0 } };
 }
 
 /** Whether a plan was asked to start from an earlier one, and has fewer than half of its moves. */
@@ -99,7 +133,7 @@ export function leavesEarlier({ slots, options }: Earlier): boolean {
 /** Sorted, with defaults. Undefined for a plan without moves, which leaves nothing to keep. */
 export function resolveFrom(given: From | undefined): From | undefined {
   if (!given?.moves.length) return undefined;
-  const { moves, emptied = [], spare = [], gapPpm = 0, age = 0 } = given;
+  const { moves, emptied = [], spare = [], gapPpm = 0, optionsHash, age = 0 } = given;
   return {
     moves: moves
       .map(({ workload, from, to, slot }) => ({ workload: refKey(workload), from, to, slot }))
@@ -110,6 +144,7 @@ export function resolveFrom(given: From | undefined): From | undefined {
     emptied: [...new Set(emptied)].sort(byName),
     spare: [...new Set(spare)].sort(byName),
     gapPpm,
+    ...(optionsHash !== undefined && { optionsHash }),
     age,
   };
 }

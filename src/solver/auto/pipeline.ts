@@ -7,6 +7,7 @@ import type { Engine } from '../highs.ts';
 import { isProved, levelsOf } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
+import { keepsLimit } from '../type-limit/choose.ts';
 import { decode, encode } from './codec.ts';
 import { Context, type PipelinePhase, type StageEnd } from './context.ts';
 import { PHASES } from './phases.ts';
@@ -65,6 +66,7 @@ async function step(
   if (!done) paused.set(after, run);
   const weights = weightsOf(problem);
   const best = chosenPlan(problem, state);
+  const mix = state.mix ?? state.best;
   const { value } = toIncumbent(problem, weights, best);
   return {
     state: after,
@@ -74,7 +76,7 @@ async function step(
     proved: isProved(levelsOf(problem, scoreOf(problem, best)), state.bounds),
     binding: state.binding ?? bindingOf(problem, weights, value, true),
     work: spent,
-    ...(state.mix && { mix: state.mix }),
+    ...(!keepsLimit(problem.typeLimit, mix) && { mix }),
     ...(state.engineFailed !== undefined && { engineFailed: state.engineFailed }),
   };
 }

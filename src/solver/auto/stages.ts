@@ -3,12 +3,13 @@ import { needsFullSearch } from '../../model/options/from.ts';
 import type { Problem } from '../../model/problem.ts';
 import { isProved, levelsOf } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
-import { complete, Meter } from '../task.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { complete, Meter, type Task } from '../task.ts';
 import { keepsLimit } from '../type-limit/choose.ts';
 import type { Context, StageEnd } from './context.ts';
 import { afterStage, isWorthMore } from './effort.ts';
 import { greedyPlan } from './greedy.ts';
-import { resume } from './resume.ts';
+import { chosenPlan, resume } from './resume.ts';
 import { gapOf, initialState, type State } from './state.ts';
 
 /** The state with the repaired earlier plan, or else the greedy one. No work limit may stop before that plan, so its work is charged afterwards. */
@@ -40,8 +41,23 @@ export async function* nextStage(context: Context, state: State): AsyncGenerator
   const { isLast, work = 0 } = next.value;
   state.stages += 1;
   state.effort = afterStage(problem, state.effort, Math.ceil(spent) + work, before - gapOf(problem, state));
+  const isFirstBound = state.phase === firstBound(context);
   if (isLast) endPhase(state);
+  if (isFirstBound && state.kept && !isKeptGoodEnough(context, state)) yield* startOver(problem, state);
   return { isLast: isSettled(problem, state) || !skipUnwanted(context, state), work };
+}
+
+/** A search from the earlier plan would stay near it. So a full search puts that aside, and starts as a cold one does. */
+function* startOver(problem: Problem, state: State): Task<void> {
+  if (isSettled(problem, state)) return;
+  state.kept = chosenPlan(problem, state);
+  state.best = EMPTY_SCHEDULE;
+  state.leastUnheld = undefined;
+  yield* greedyPlan(problem, state);
+}
+
+function firstBound({ phases }: Context): number {
+  return phases.findIndex(({ name }) => name === 'bound');
 }
 
 /** Where moves weigh nothing, a proved price leaves the tie between plans to be broken. */
@@ -51,9 +67,9 @@ function isSettled(problem: Problem, { best, bounds, isProverDone }: State): boo
 }
 
 /** Whether the repaired earlier plan is about as close to its bound as the result of the last full search was. */
-function isKeptGoodEnough({ problem, phases }: Context, state: State): boolean {
-  const hasBound = state.phase > phases.findIndex(({ name }) => name === 'bound');
-  if (!problem.from || !state.kept || !hasBound) return false;
+function isKeptGoodEnough(context: Context, state: State): boolean {
+  const { problem } = context;
+  if (!problem.from || !state.kept || state.phase <= firstBound(context)) return false;
   return !needsFullSearch(problem.from, gapOf(problem, { ...state, best: state.kept }));
 }
 

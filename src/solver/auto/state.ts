@@ -22,7 +22,7 @@ export interface State {
   best: Schedule;
   bounds: number[];
   /** With pending pods: the least first level of any schedule that was offered, without the nodes that it holds. */
-  leastUnheld?: number;
+  leastUnheld?: number | undefined;
   isProverDone?: boolean;
   /** Set by a prover that succeeded. */
   binding?: string[];

@@ -109,7 +109,9 @@ const known = new WeakMap<readonly number[], Problem>();
 function narrowed(problem: Problem, limit: TypeLimit, { ranked, tried }: Required<TypeSearch>): Problem {
   const last = limit.most - 1;
   const chosen = ranked.map((types) => [...types.slice(0, last), types[last + tried.length] ?? types[last]]);
-  const found = known.get(tried) ?? withTypes(problem, limit, chosen);
+  // The gap of an earlier plan is that to a free mix, and the first search has found it too large.
+  const from = problem.from && { ...problem.from, gapPpm: 0 };
+  const found = known.get(tried) ?? withTypes({ ...problem, from }, limit, chosen);
   known.set(tried, found);
   return found;
 }
