@@ -147,12 +147,12 @@ export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04, margin
 export const SWAPS = {
   perGap: 15_000_000,
   enoughGap: 0.01,
-  perSquare: 100,
-  most: 400_000,
+  perSquare: 250,
+  most: 1_000_000,
   fadesFrom: 23,
   fadesTo: 30,
   /** It returns to the best plan so many times within its limit. */
-  stages: 4,
+  stages: 10,
   /** With a work limit of the user's, it ends after this many stages without a gain. */
   patience: 60,
 };
