@@ -141,13 +141,14 @@ export const FINAL_RULES = {
 export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04, marginReplicas: 6 };
 
 /**
- * The work of the phase `swap`: `perGap` for the gap above `enoughGap`, up to a limit. That grows with the square of the
- * replicas to `most`. From `fadesFrom` to `fadesTo` nodes it falls to nothing, because one node matters ever less.
+ * The work of the phase `swap`: `perGap` for the gap above `enoughGap`, up to a limit. That grows to `most` with the
+ * choices: replicas times replicas, or times the nodes of a catalogue. From `fadesFrom` to `fadesTo` nodes it falls to
+ * nothing, because one node matters ever less.
  */
 export const SWAPS = {
   perGap: 15_000_000,
   enoughGap: 0.01,
-  perSquare: 250,
+  perChoice: 250,
   most: 1_000_000,
   fadesFrom: 23,
   fadesTo: 30,

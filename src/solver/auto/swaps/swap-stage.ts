@@ -33,7 +33,9 @@ export function swapWork(problem: Problem): number {
   const replicas = problem.movableReplicas;
   const nodes = new Set(problem.groupNode).size;
   const fading = Math.min(1, (SWAPS.fadesTo - nodes) / (SWAPS.fadesTo - SWAPS.fadesFrom));
-  return Math.max(0, fading) * Math.min(SWAPS.most, SWAPS.perSquare * replicas * replicas);
+  return (
+    Math.max(0, fading) * Math.min(SWAPS.most, SWAPS.perChoice * replicas * Math.max(replicas, problem.nodes))
+  );
 }
 
 export function* swapStage(context: Context, state: State): Task<StageEnd> {
