@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { cloudflareTest, readD1Migrations } from '@cloudflare/vitest-plugin';
-import { defineConfig } from 'vitest/config';
+import { DatabaseSync } from 'node:sqlite';
+import { cloudflareTest, type D1Migration, readD1Migrations } from '@cloudflare/vitest-plugin';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
 process.env['WRANGLER_SEND_METRICS'] = 'false';
 process.env['CLOUDFLARE_CF_FETCH_ENABLED'] = 'false';
@@ -17,13 +18,15 @@ const MOCKING = ['test/solver/exit-check.test.ts', 'test/client/login.test.ts'];
 const PROPERTIES = [
   'test/bill/{one-bill,random,routes}.test.ts',
   'test/model/check/reserve-brute-force.test.ts',
-  'test/kubernetes/mutated-dumps.test.ts',
+  'test/model/{domain-rules,to-problem}.test.ts',
+  'test/kubernetes/{mutated-dumps,selector-limit}.test.ts',
   'test/oracle-replay/{mutated-plans,orders}.test.ts',
-  'test/reasons/{brute-force,cluster,minimality}.test.ts',
+  'test/reasons/{brute-force,cluster,construct,minimality}.test.ts',
   'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds,room-brute-force}.test.ts',
   'test/solver/{exact,exact-listing,ilp,ilp-faults,pipeline,search,search-curve,selection}.test.ts',
   'test/solver/{agreement,communication,greedy,ilp-rules,reserve,shapes,solve-step,stay-price}.test.ts',
-  'test/solver/{earlier-plan,small-clusters,type-limit}.test.ts',
+  'test/solver/{earlier-plan,small-clusters,to-plan,type-limit}.test.ts',
+  'test/solver/heuristic/machine.test.ts',
   'test/solver/side-rules/{proofs,side-counts,strategies}.test.ts',
   'test/solver/policies/{optimum,policies}.test.ts',
   'test/server/{job-faults,server}.test.ts',
@@ -32,6 +35,12 @@ const PROPERTIES = [
   'test/client/cli/first-screen.test.ts',
   'test/client/threads.test.ts',
   'test/client/execute/repair-reserve.test.ts',
+  'test/released/scripts.test.ts',
+];
+/** These run with `test:properties`, too. */
+const SLOW_ON_CLOUDFLARE = [
+  'test/workers/{highs,identity,job-steps,sizes}.test.ts',
+  'test/workers/cloudflare/rows-read.test.ts',
 ];
 
 const ON_NODE = {
@@ -47,9 +56,27 @@ const API_TESTS = {
   include: ['test/workers/**/*.test.ts'],
   setupFiles: ['test/workers/setup.ts'],
   globalSetup: ['test/workers/event-receiver.ts'],
+  // Starting workerd takes seconds; setup.ts isolates every test anyway.
   isolate: false,
 };
 const ONLY_CLOUDFLARE = ['test/workers/{highs,identity}.test.ts', 'test/workers/cloudflare/**'];
+
+/** Every test starts on a new database. Creating the final schema takes a third of the time of all migrations. */
+function schemaAfter(migrations: readonly D1Migration[]): D1Migration[] {
+  const sqlite = new DatabaseSync(':memory:');
+  for (const query of migrations.flatMap(({ queries }) => queries)) sqlite.exec(query);
+  const rows = sqlite.prepare("SELECT sql FROM sqlite_master WHERE name NOT LIKE 'sqlite_%'").all();
+  return [{ name: 'schema', queries: rows.map(({ sql }) => String(sql)) }];
+}
+
+function onCloudflare(test: TestProjectInlineConfiguration['test']): TestProjectInlineConfiguration {
+  const plugin = cloudflareTest(async () => {
+    const migrations = await readD1Migrations(join(import.meta.dirname, 'migrations'));
+    const bindings = { KEYS: 'off', TEST_MIGRATIONS: migrations, TEST_SCHEMA: schemaAfter(migrations) };
+    return { wrangler: { configPath: './wrangler.toml' }, miniflare: { bindings } };
+  });
+  return { plugins: [plugin], test: { ...API_TESTS, ...test } };
+}
 
 /** `npm run suite -- postgres` starts a database, and sets this variable. */
 const POSTGRES = process.env['RESTOW_TEST_POSTGRES']
@@ -110,29 +137,18 @@ export default defineConfig({
         },
       },
       ...POSTGRES,
-      {
-        plugins: [
-          cloudflareTest(async () => ({
-            wrangler: { configPath: './wrangler.toml' },
-            miniflare: {
-              bindings: {
-                KEYS: 'off',
-                TEST_MIGRATIONS: await readD1Migrations(join(import.meta.dirname, 'migrations')),
-              },
-            },
-          })),
+      onCloudflare({
+        name: 'workers',
+        exclude: [
+          ...SLOW_ON_CLOUDFLARE,
+          ...(process.env['RESTOW_LONG'] ? [] : ['test/workers/faults.test.ts']),
         ],
-        test: {
-          ...patience,
-          name: 'workers',
-          exclude: process.env['RESTOW_LONG'] ? [] : ['test/workers/faults.test.ts'],
-          include: ['test/workers/**/*.test.ts'],
-          setupFiles: ['test/workers/setup.ts'],
-          globalSetup: ['test/identity/node-plans.ts', 'test/workers/event-receiver.ts'],
-          // Starting workerd takes seconds; setup.ts isolates every test anyway.
-          isolate: false,
-        },
-      },
+      }),
+      onCloudflare({
+        name: 'slow-workers',
+        include: SLOW_ON_CLOUDFLARE,
+        globalSetup: [...API_TESTS.globalSetup, 'test/identity/node-plans.ts'],
+      }),
     ],
   },
 });

@@ -162,22 +162,6 @@ describe('an invalid dump is refused, naming the object', () => {
     expect(faultsOf(list(n1, pods))).toHaveLength(MAX_ERRORS);
     expect(faultsOf(list(n1, pods.slice(0, 1)))).toHaveLength(1);
   });
-
-  test('too many selectors for too many labels', () => {
-    const pods = Array.from({ length: 5_000 }, (_, i) => pod(`p-${i}`, 'n1', { labels: { i: String(i) } }));
-    const term = (i: number) => ({
-      labelSelector: { matchExpressions: [{ key: `x${i}`, operator: 'DoesNotExist' }] },
-      topologyKey: 'x',
-    });
-    const affinity = {
-      podAntiAffinity: {
-        requiredDuringSchedulingIgnoredDuringExecution: Array.from({ length: 3_000 }, (_, i) => term(i)),
-      },
-    };
-    expect(faultsOf(list(n1, pods, pod('q', 'n1', { spec: { affinity } })))).toEqual([
-      expect.stringContaining('too many label selectors'),
-    ]);
-  });
 });
 
 test('unknown input is skipped with grouped warnings', () => {

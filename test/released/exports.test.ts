@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import ts from 'typescript';
@@ -50,15 +49,4 @@ test('every function, class and constant of version 0.1 is still exported at its
   });
   expect(Object.keys(released).length).toBeGreaterThan(700);
   expect(missing).toEqual([]);
-});
-
-test.each([
-  ['plan', ['examples/hand/snapshot.json', '--json'], '"after": "2"'],
-  ['workload', ['--seed', '1'], '"workloads"'],
-  ['call-graph', ['--help'], '--prometheus'],
-  ['delays', [], '"latency"'],
-])('node scripts/%s.ts still runs', (name, args, text) => {
-  const input = 'from,to,microseconds\na,b,500\n';
-  const run = spawnSync(process.execPath, [`scripts/${name}.ts`, ...args], { input, encoding: 'utf8' });
-  expect(run).toMatchObject({ status: 0, stdout: expect.stringContaining(text) });
 });

@@ -119,8 +119,8 @@ test("every route keeps a NodePool's limits", async () => {
 });
 
 describe('a setting has one name', () => {
+  const { app } = startApp();
   const inputOf = async (sent: Sent) => {
-    const { app } = startApp();
     const post = { method: 'POST', body: sent.body ?? null, headers: sent.headers ?? {} };
     const { id } = await json(app.request(`http://localhost/v1/jobs?${sent.query}`, post));
     return json(app.request(`http://localhost/v1/jobs/${id}/input`));

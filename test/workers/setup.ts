@@ -6,6 +6,8 @@ declare global {
   namespace Cloudflare {
     interface Env {
       TEST_MIGRATIONS: Parameters<typeof applyD1Migrations>[1];
+      /** What the migrations end with. */
+      TEST_SCHEMA: Parameters<typeof applyD1Migrations>[1];
     }
   }
 }
@@ -15,5 +17,5 @@ beforeEach(async () => {
   // workerd evicts a database that was idle for ten seconds, and `reset` then misses it.
   await env.DB.prepare('SELECT 1').run();
   await reset();
-  await applyD1Migrations(env.DB, env.TEST_MIGRATIONS);
+  await applyD1Migrations(env.DB, env.TEST_SCHEMA);
 });

@@ -1,3 +1,4 @@
+import { exports } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import snapshot from '../../examples/hand/snapshot.json';
 import { readSnapshotRequest } from '../../src/api/snapshots/snapshot-request.ts';
@@ -77,4 +78,12 @@ test('every route refuses a snapshot above its limit, and does not advise sendin
     const advice = expect.stringContaining('counts per node');
     expect([path, response.status, await response.text()]).toEqual([path, 413, advice]);
   }
+});
+
+test('an unstripped dump of 5,000 pods is converted', async () => {
+  const response = await exports.default.fetch('http://localhost/v1/snapshots', largeDump(5_000));
+  const text = await response.text();
+  expect([response.status, text.includes(SECRET)]).toEqual([200, false]);
+  const { snapshot }: ClusterSnapshot = JSON.parse(text);
+  expect(snapshot.workloads.flatMap(({ replicas }) => Object.keys(replicas))).toHaveLength(5_000);
 });

@@ -4,7 +4,6 @@ import objects from '../../examples/cluster/objects.json';
 import prices from '../../examples/cluster/prices.json';
 import type { ClusterSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import { largeDump, SECRET } from '../api/large-dump.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -101,12 +100,4 @@ test.each([
   const response = await post('/v1/snapshots', body);
   expect(response.status).toBe(422);
   expect(response.headers.get('Content-Type')).toBe('application/problem+json');
-});
-
-test('an unstripped dump of 5,000 pods is converted', async () => {
-  const response = await exports.default.fetch('http://localhost/v1/snapshots', largeDump(5_000));
-  const text = await response.text();
-  expect([response.status, text.includes(SECRET)]).toEqual([200, false]);
-  const { snapshot }: ClusterSnapshot = JSON.parse(text);
-  expect(snapshot.workloads.flatMap(({ replicas }) => Object.keys(replicas))).toHaveLength(5_000);
 });

@@ -79,6 +79,9 @@ const EXAMPLE = {
   prices: [{ instanceType: 'm5.large', pricePerHour: '0.096' }],
 };
 
+/** Converted once, because building its offers takes longer than registering all routes. */
+const CONVERTED = readSnapshotRequest(EXAMPLE);
+
 /** POST /v1/snapshots. */
 export function snapshots(
   app: OpenAPIHono<AppEnv>,
@@ -96,7 +99,7 @@ export function snapshots(
       description:
         'Accepts the output of `kubectl get … -A -o json`, up to 2 GiB. Unused fields are dropped while reading, and nothing is stored or logged. Pods with unsupported constraints are pinned and listed in `immovable`.',
       request: { body: jsonBody(SnapshotRequest, EXAMPLE) },
-      responses: { 200: jsonResponse('The snapshot.', ClusterSnapshotSchema, readSnapshotRequest(EXAMPLE)) },
+      responses: { 200: jsonResponse('The snapshot.', ClusterSnapshotSchema, CONVERTED) },
       problems: BODY_PROBLEMS,
     },
     async (context) => {

@@ -42,6 +42,7 @@ export const engine = createEngine(loadHighsNode);
 export const env = {
   DB: db,
   TEST_MIGRATIONS: migrationNames(),
+  TEST_SCHEMA: migrationNames(),
   ASSETS: platform.assets,
   LIMITER: { getByName: platform.limiter },
   DISPATCHER: { getByName: () => ({ wake: platform.wakeJobs }) },
