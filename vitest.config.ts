@@ -31,7 +31,7 @@ const PROPERTIES = [
   'test/solver/policies/{optimum,policies}.test.ts',
   'test/server/{job-faults,server}.test.ts',
   'test/workloads/draw-workload.test.ts',
-  'test/web/report.test.ts',
+  'test/web/{report,routes}.test.ts',
   'test/client/cli/first-screen.test.ts',
   'test/client/threads.test.ts',
   'test/client/execute/repair-reserve.test.ts',

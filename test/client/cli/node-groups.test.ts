@@ -62,7 +62,7 @@ test('a live cluster gets a budget of 10 % of its nodes, and its minimums', asyn
 });
 
 test('a live report names its cluster', async () => {
-  const { out, err } = await restow('plan', '--kubeconfig', kubeconfig, '-o', 'markdown');
+  const { out, err } = await restow('plan', '--kubeconfig', kubeconfig, '-o', 'markdown', '--steps', 'none');
   expect([out, err]).toEqual([
     expect.stringMatching(/Cluster: `a \(http:/),
     expect.stringMatching(/^Cluster: a /),
