@@ -1,19 +1,12 @@
-import { and, eq, inArray, type SQL, sql } from 'drizzle-orm';
+import { and, inArray, type SQL, sql } from 'drizzle-orm';
 import { jsonNumber, jsonPair, jsonText, unindexed } from './dialect.ts';
 import { deliver } from './events.ts';
+import { matching } from './rows.ts';
 import { deploymentPlans, deployments } from './schema/deployments.ts';
 import { events } from './schema/events.ts';
 import { jobs } from './schema/jobs.ts';
 import { auditEntries } from './schema/keys.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
-
-/** @param json an `ApprovalPolicy` whose `minimumSaving` is a canonical decimal */
-export function setApprovalPolicy({ db, tenant }: TenantStore, deployment: string, json: string): Statement {
-  return db
-    .update(deployments)
-    .set({ approvalPolicy: json })
-    .where(and(eq(deployments.tenant, tenant), eq(deployments.id, deployment)));
-}
 
 /** Compares canonical decimals exactly: the whole parts as integers, then the fractions as text. `least` is not negative. */
 function isAtLeast(amount: SQL, least: SQL): SQL {
@@ -52,11 +45,11 @@ function isCovered(now: number): SQL {
  */
 export function approveByPolicy(store: TenantStore, isEnding: SQL | undefined, now: number): Statement[] {
   const { db, tenant } = store;
-  const ofJob = and(eq(deploymentPlans.tenant, jobs.tenant), eq(deploymentPlans.job, jobs.id));
-  const ofDeployment = and(
-    eq(deployments.tenant, deploymentPlans.tenant),
-    eq(deployments.id, deploymentPlans.deployment),
-  );
+  const ofJob = matching(deploymentPlans, { tenant: jobs.tenant, job: jobs.id });
+  const ofDeployment = matching(deployments, {
+    tenant: deploymentPlans.tenant,
+    id: deploymentPlans.deployment,
+  });
   const covered = and(isEnding, isCovered(now));
   const source = sql`${deploymentPlans} JOIN ${jobs} ON ${ofJob} JOIN ${deployments} ON ${ofDeployment} WHERE ${covered}`;
   // The event `plan.ready` has the plan's own digits.
@@ -79,8 +72,9 @@ export function approveByPolicy(store: TenantStore, isEnding: SQL | undefined, n
       .update(deploymentPlans)
       .set({ approvedFor: sql`${deploymentPlans.snapshot}`, reason: 'Approved by policy.' })
       .where(
-        and(
-          eq(deploymentPlans.tenant, tenant),
+        matching(
+          deploymentPlans,
+          { tenant },
           inArray(deploymentPlans.id, sql`(SELECT ${deploymentPlans.id} FROM ${source})`),
         ),
       ),

@@ -1,5 +1,6 @@
-import { and, eq, type InferSelectModel } from 'drizzle-orm';
-import { from, newestFirst, type Page } from './page.ts';
+import type { InferSelectModel } from 'drizzle-orm';
+import { type Page, selectPage } from './page.ts';
+import { matching } from './rows.ts';
 import { auditEntries } from './schema/keys.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -11,10 +12,5 @@ export function audit({ db, tenant }: TenantStore, entry: AuditEntry): Statement
 }
 
 export function listAudit({ db, tenant }: TenantStore, page: Page): Promise<AuditEntry[]> {
-  return db
-    .select()
-    .from(auditEntries)
-    .where(and(eq(auditEntries.tenant, tenant), from(auditEntries, page)))
-    .orderBy(...newestFirst(auditEntries))
-    .limit(page.limit);
+  return selectPage(db, auditEntries, matching(auditEntries, { tenant }), page);
 }

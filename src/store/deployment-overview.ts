@@ -1,6 +1,7 @@
-import { and, eq, sql } from 'drizzle-orm';
+import { sql } from 'drizzle-orm';
 import { jsonNumber } from './dialect.ts';
 import { inReach } from './reach.ts';
+import { matching } from './rows.ts';
 import { deploymentSnapshots, deployments } from './schema/deployments.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -37,18 +38,12 @@ export function listOverviews(store: TenantStore) {
     .from(deployments)
     .innerJoin(
       deploymentSnapshots,
-      and(
-        eq(deploymentSnapshots.tenant, deployments.tenant),
-        eq(deploymentSnapshots.id, deployments.snapshot),
-      ),
+      matching(deploymentSnapshots, { tenant: deployments.tenant, id: deployments.snapshot }),
     )
-    .where(and(eq(deployments.tenant, tenant), inReach(store, deployments.name)));
+    .where(matching(deployments, { tenant }, inReach(store, deployments.name)));
 }
 
 /** @param bill a `Bill` as JSON */
 export function setSnapshotBill({ db, tenant }: TenantStore, id: string, bill: string): Statement {
-  return db
-    .update(deploymentSnapshots)
-    .set({ bill })
-    .where(and(eq(deploymentSnapshots.tenant, tenant), eq(deploymentSnapshots.id, id)));
+  return db.update(deploymentSnapshots).set({ bill }).where(matching(deploymentSnapshots, { tenant, id }));
 }

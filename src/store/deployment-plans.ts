@@ -14,10 +14,11 @@ import {
   sql,
 } from 'drizzle-orm';
 import { batchIf } from './batch-if.ts';
-import { isUnchanged, type StoredDeployment } from './deployments.ts';
+import { changeDeployment, isUnchanged, type StoredDeployment } from './deployments.ts';
 import { isAmong, jsonPair, unindexed } from './dialect.ts';
 import { deliver } from './events.ts';
-import { from, newestFirst, type Page } from './page.ts';
+import { type Page, selectPage } from './page.ts';
+import { matching } from './rows.ts';
 import { deploymentPlans, deployments } from './schema/deployments.ts';
 import { events } from './schema/events.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
@@ -69,18 +70,8 @@ function newestWhere(
   conditions: readonly (SQL | undefined)[],
   page: Page = { limit: 1 },
 ): Promise<StoredDeploymentPlan[][]> {
-  const inPage = and(
-    eq(deploymentPlans.tenant, tenant),
-    eq(deploymentPlans.deployment, deployment),
-    from(deploymentPlans, page),
-  );
   const [first, ...others] = conditions.map((condition) =>
-    db
-      .select()
-      .from(deploymentPlans)
-      .where(and(inPage, condition))
-      .orderBy(...newestFirst(deploymentPlans))
-      .limit(page.limit),
+    selectPage(db, deploymentPlans, matching(deploymentPlans, { tenant, deployment }, condition), page),
   );
   return db.batch([first, ...others]);
 }
@@ -108,17 +99,14 @@ export async function withoutPlans(
   state: PlanState | undefined,
   now: number,
 ): Promise<string[]> {
-  const ofDeployment = and(
-    eq(deploymentPlans.tenant, tenant),
-    eq(deploymentPlans.deployment, deployments.id),
-  );
+  const ofDeployment = matching(deploymentPlans, { tenant, deployment: deployments.id });
   const none = (state ? isNow(state, { snapshot: sql`${deployments.snapshot}` }, now) : [undefined]).map(
     (condition) => sql`NOT EXISTS (SELECT 1 FROM ${deploymentPlans} WHERE ${and(ofDeployment, condition)})`,
   );
   const idle = await db
     .select({ id: deployments.id })
     .from(deployments)
-    .where(and(eq(deployments.tenant, tenant), isAmong(deployments.id, ids), ...none));
+    .where(matching(deployments, { tenant }, isAmong(deployments.id, ids), ...none));
   return idle.map(({ id }) => id);
 }
 
@@ -147,13 +135,7 @@ export function appliedPlans({ db, tenant }: TenantStore, deployment: string) {
       summary: deploymentPlans.summary,
     })
     .from(deploymentPlans)
-    .where(
-      and(
-        eq(deploymentPlans.tenant, tenant),
-        eq(deploymentPlans.deployment, deployment),
-        eq(deploymentPlans.state, 'applied'),
-      ),
-    )
+    .where(matching(deploymentPlans, { tenant, deployment, state: 'applied' }))
     .orderBy(asc(deploymentPlans.changedAt));
 }
 
@@ -170,7 +152,7 @@ export function changePlan(
   others: readonly Statement[],
 ): Promise<boolean> {
   const { db, tenant } = store;
-  const ofPlan = and(eq(deploymentPlans.tenant, tenant), eq(deploymentPlans.id, id));
+  const ofPlan = matching(deploymentPlans, { tenant, id });
   const isSame = exists(
     db
       .select({ id: deploymentPlans.id })
@@ -217,10 +199,9 @@ export async function carriedOutSince(
     .select({ id: deploymentPlans.id })
     .from(deploymentPlans)
     .where(
-      and(
-        eq(deploymentPlans.tenant, tenant),
-        eq(deploymentPlans.deployment, deployment),
-        // The index by time reads fewer rows.
+      matching(
+        deploymentPlans,
+        { tenant, deployment }, // The index by time reads fewer rows.
         inArray(unindexed(deploymentPlans.state), ['applied', 'failed', 'rejected']),
         isNotNull(deploymentPlans.claim),
         gt(deploymentPlans.changedAt, time),
@@ -231,11 +212,8 @@ export async function carriedOutSince(
 }
 
 /** A statement that increments the deployment's claim number. */
-export function countClaim({ db, tenant }: TenantStore, { id, claims }: StoredDeployment): Statement {
-  return db
-    .update(deployments)
-    .set({ claims: claims + 1 })
-    .where(and(eq(deployments.tenant, tenant), eq(deployments.id, id)));
+export function countClaim(store: TenantStore, { id, claims }: StoredDeployment): Statement {
+  return changeDeployment(store, id, { claims: claims + 1 });
 }
 
 /** A statement that extends these plans' approvals to a new snapshot. */
@@ -244,7 +222,7 @@ export function extendApprovals(
   ids: readonly string[],
   snapshot: string,
 ): Statement[] {
-  const kept = and(eq(deploymentPlans.tenant, tenant), inArray(deploymentPlans.id, ids));
+  const kept = matching(deploymentPlans, { tenant }, inArray(deploymentPlans.id, ids));
   return ids.length === 0 ? [] : [db.update(deploymentPlans).set({ approvedFor: snapshot }).where(kept)];
 }
 
@@ -256,9 +234,9 @@ export function lapseApprovals(
   surviving: readonly string[] = [],
 ): Statement[] {
   const { db, tenant } = store;
-  const approved = and(
-    eq(deploymentPlans.tenant, tenant),
-    eq(deploymentPlans.deployment, deployment.id),
+  const approved = matching(
+    deploymentPlans,
+    { tenant, deployment: deployment.id },
     inArray(deploymentPlans.state, ['approved', 'claimed']),
     or(...isNow('approved', deployment, now)),
     notInArray(deploymentPlans.id, [...surviving]),

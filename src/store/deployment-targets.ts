@@ -1,22 +1,19 @@
-import { and, eq, exists, type InferSelectModel, sql } from 'drizzle-orm';
+import { exists, type InferSelectModel, sql } from 'drizzle-orm';
 import { batchIf } from './batch-if.ts';
 import type { StoredDeploymentPlan } from './deployment-plans.ts';
 import { from, newestFirst, type Page } from './page.ts';
+import { matching, selectOne } from './rows.ts';
 import { deploymentDecisions, deploymentPlans, deploymentTargets } from './schema/deployments.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
 export type StoredTargets = InferSelectModel<typeof deploymentTargets>;
 export type StoredDecision = InferSelectModel<typeof deploymentDecisions>;
 
-export async function targetsOf(
+export function targetsOf(
   { db, tenant }: TenantStore,
   deployment: string,
 ): Promise<StoredTargets | undefined> {
-  const [found] = await db
-    .select()
-    .from(deploymentTargets)
-    .where(and(eq(deploymentTargets.tenant, tenant), eq(deploymentTargets.deployment, deployment)));
-  return found;
+  return selectOne(db, deploymentTargets, matching(deploymentTargets, { tenant, deployment }));
 }
 
 /** Replaces the targets and keeps the observed state, so that new targets cannot skip a cool-down. */
@@ -46,11 +43,7 @@ export function rememberWatch(
   others: readonly Statement[],
 ): Promise<boolean> {
   const { db, tenant } = store;
-  const itself = and(
-    eq(deploymentTargets.tenant, tenant),
-    eq(deploymentTargets.deployment, deployment),
-    eq(deploymentTargets.version, version),
-  );
+  const itself = matching(deploymentTargets, { tenant, deployment, version });
   const isSame = exists(
     db.select({ version: deploymentTargets.version }).from(deploymentTargets).where(itself),
   );
@@ -78,18 +71,9 @@ export async function listDecisions(
     .from(deploymentDecisions)
     .innerJoin(
       deploymentPlans,
-      and(
-        eq(deploymentPlans.tenant, deploymentDecisions.tenant),
-        eq(deploymentPlans.id, deploymentDecisions.plan),
-      ),
+      matching(deploymentPlans, { tenant: deploymentDecisions.tenant, id: deploymentDecisions.plan }),
     )
-    .where(
-      and(
-        eq(deploymentDecisions.tenant, tenant),
-        eq(deploymentDecisions.deployment, deployment),
-        from(deploymentDecisions, page),
-      ),
-    )
+    .where(matching(deploymentDecisions, { tenant, deployment }, from(deploymentDecisions, page)))
     .orderBy(...newestFirst(deploymentDecisions))
     .limit(page.limit);
   return rows.map(({ decision, of }) => ({ ...decision, of }));

@@ -1,7 +1,8 @@
 import { and, eq, exists, isNull, not, type SQL, sql } from 'drizzle-orm';
 import { batchIf } from './batch-if.ts';
-import { from, newestFirst, type Page } from './page.ts';
+import { from, newestFirst, type Page, selectPage } from './page.ts';
 import { inReach } from './reach.ts';
+import { matching, selectOne } from './rows.ts';
 import { deploymentSnapshots, deployments } from './schema/deployments.ts';
 import { jobs } from './schema/jobs.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
@@ -39,12 +40,9 @@ function withSnapshot({ db, tenant }: TenantStore, condition: SQL | undefined) {
     .from(deployments)
     .innerJoin(
       deploymentSnapshots,
-      and(
-        eq(deploymentSnapshots.tenant, deployments.tenant),
-        eq(deploymentSnapshots.id, deployments.snapshot),
-      ),
+      matching(deploymentSnapshots, { tenant: deployments.tenant, id: deployments.snapshot }),
     )
-    .where(and(eq(deployments.tenant, tenant), condition))
+    .where(matching(deployments, { tenant }, condition))
     .$dynamic();
 }
 
@@ -53,36 +51,15 @@ export function listSnapshots(
   deployment: string,
   page: Page,
 ): Promise<StoredSnapshot[]> {
-  return db
-    .select()
-    .from(deploymentSnapshots)
-    .where(
-      and(
-        eq(deploymentSnapshots.tenant, tenant),
-        eq(deploymentSnapshots.deployment, deployment),
-        from(deploymentSnapshots, page),
-      ),
-    )
-    .orderBy(...newestFirst(deploymentSnapshots))
-    .limit(page.limit);
+  return selectPage(db, deploymentSnapshots, matching(deploymentSnapshots, { tenant, deployment }), page);
 }
 
-export async function snapshotById(
+export function snapshotById(
   { db, tenant }: TenantStore,
   deployment: string,
   id: string,
 ): Promise<StoredSnapshot | undefined> {
-  const [snapshot] = await db
-    .select()
-    .from(deploymentSnapshots)
-    .where(
-      and(
-        eq(deploymentSnapshots.tenant, tenant),
-        eq(deploymentSnapshots.deployment, deployment),
-        eq(deploymentSnapshots.id, id),
-      ),
-    );
-  return snapshot;
+  return selectOne(db, deploymentSnapshots, matching(deploymentSnapshots, { tenant, deployment, id }));
 }
 
 /** A snapshot, the options or a plan of a deployment, as JSON; null where there is none. */
@@ -110,7 +87,7 @@ export function createDeployment(
   const taken = db
     .select({ id: deployments.id })
     .from(deployments)
-    .where(and(eq(deployments.tenant, tenant), eq(deployments.name, name)));
+    .where(matching(deployments, { tenant, name }));
   return batchIf(store, not(exists(taken)), [
     db.insert(deployments).values({ tenant, id, name, createdAt, snapshot: snapshot.id }),
     ...insertSnapshot(store, id, snapshot, json),
@@ -131,34 +108,19 @@ export function replaceSnapshot(
   json: string,
   others: readonly Statement[],
 ): Promise<boolean> {
-  const { db, tenant } = store;
   return batchIf(store, isUnchanged(store, before), [
-    db
-      .update(deployments)
-      .set({ snapshot: snapshot.id })
-      .where(and(eq(deployments.tenant, tenant), eq(deployments.id, before.id))),
+    changeDeployment(store, before.id, { snapshot: snapshot.id }),
     ...insertSnapshot(store, before.id, snapshot, json),
     ...others,
   ]);
 }
 
-/** For the batch of a new snapshot. @param json a `BillHistory` */
-export function setBills({ db, tenant }: TenantStore, deployment: string, json: string): Statement {
-  return db
-    .update(deployments)
-    .set({ bills: json })
-    .where(and(eq(deployments.tenant, tenant), eq(deployments.id, deployment)));
-}
-
 export function changeDeployment(
   { db, tenant }: TenantStore,
   id: string,
-  changes: Pick<StoredDeployment, 'clusterId' | 'reportedSaving'>,
+  changes: Partial<Omit<StoredDeployment, 'tenant' | 'id'>>,
 ): Statement {
-  return db
-    .update(deployments)
-    .set(changes)
-    .where(and(eq(deployments.tenant, tenant), eq(deployments.id, id)));
+  return db.update(deployments).set(changes).where(matching(deployments, { tenant, id }));
 }
 
 /** The same snapshot was sent again. */
@@ -171,7 +133,7 @@ export async function confirmSnapshot(
   const confirm = db
     .update(deploymentSnapshots)
     .set({ confirmedAt: now, staleAt: null })
-    .where(and(eq(deploymentSnapshots.tenant, tenant), eq(deploymentSnapshots.id, id)));
+    .where(matching(deploymentSnapshots, { tenant, id }));
   await db.batch([confirm, ...others]);
 }
 
@@ -185,10 +147,9 @@ export function isUnchanged(
       .select({ id: deployments.id })
       .from(deployments)
       .where(
-        and(
-          eq(deployments.tenant, tenant),
-          eq(deployments.id, id),
-          eq(deployments.snapshot, snapshot),
+        matching(
+          deployments,
+          { tenant, id, snapshot },
           options === null ? isNull(deployments.options) : eq(deployments.options, options),
           eq(deployments.claims, claims),
           clusterId ? eq(deployments.clusterId, clusterId) : isNull(deployments.clusterId),
@@ -217,12 +178,8 @@ export function setOptions(
   deployment: string,
   options: { key: string; json: string },
 ): [Statement, ...Statement[]] {
-  const { db, tenant } = store;
   return [
-    db
-      .update(deployments)
-      .set({ options: options.key })
-      .where(and(eq(deployments.tenant, tenant), eq(deployments.id, deployment))),
+    changeDeployment(store, deployment, { options: options.key }),
     ...insertText(store, { deployment, key: options.key }, options.json),
   ];
 }
@@ -233,7 +190,7 @@ export function eraseDeployment(
   { id, name }: StoredDeployment,
 ): [Statement, ...Statement[]] {
   return [
-    db.delete(deployments).where(and(eq(deployments.tenant, tenant), eq(deployments.id, id))),
-    db.delete(jobs).where(and(eq(jobs.tenant, tenant), eq(jobs.deployment, name))),
+    db.delete(deployments).where(matching(deployments, { tenant, id })),
+    db.delete(jobs).where(matching(jobs, { tenant, deployment: name })),
   ];
 }

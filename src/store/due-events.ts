@@ -1,5 +1,6 @@
 import { and, eq, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
+import { matching } from './rows.ts';
 import { eventDeliveries, events, subscriptions } from './schema/events.ts';
 import type { StoredSubscription } from './subscriptions.ts';
 
@@ -24,8 +25,7 @@ export function dueReceivers(db: D1Database, now: number, limit: number): Promis
     .limit(limit);
 }
 
-const isOf = ({ tenant, subscription }: Receiver) =>
-  and(eq(eventDeliveries.tenant, tenant), eq(eventDeliveries.subscription, subscription));
+const isOf = ({ tenant, subscription }: Receiver) => matching(eventDeliveries, { tenant, subscription });
 
 /** Leases due deliveries, the earliest first. An attempt without a result by `again` is retried. */
 export function takeDeliveries(
@@ -53,11 +53,11 @@ export async function readDelivery(db: D1Database, { tenant, subscription }: Rec
     drizzle(db)
       .select()
       .from(subscriptions)
-      .where(and(eq(subscriptions.tenant, tenant), eq(subscriptions.id, subscription))),
+      .where(matching(subscriptions, { tenant, id: subscription })),
     drizzle(db)
       .select()
       .from(events)
-      .where(and(eq(events.tenant, tenant), inArray(events.id, ids))),
+      .where(matching(events, { tenant }, inArray(events.id, ids))),
   ]);
   return { target: target as StoredSubscription | undefined, told };
 }
@@ -89,7 +89,7 @@ export async function disable(db: D1Database, receiver: Receiver, now: number): 
     store
       .update(subscriptions)
       .set({ disabledAt: now })
-      .where(and(eq(subscriptions.tenant, tenant), eq(subscriptions.id, subscription))),
+      .where(matching(subscriptions, { tenant, id: subscription })),
     store
       .update(eventDeliveries)
       .set({ state: 'failed', dueAt: null })

@@ -1,7 +1,8 @@
-import { and, eq, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
+import { and, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { least } from './dialect.ts';
 import { RESEND } from './job-steps.ts';
+import { matching } from './rows.ts';
 import { jobs } from './schema/jobs.ts';
 
 /** The dispatcher's queries over all tenants' jobs. They return IDs, never contents. */
@@ -29,7 +30,7 @@ export async function requestBytes(db: D1Database, { tenant, job }: StepMessage)
   const [found] = await drizzle(db)
     .select({ bytes: REQUEST_BYTES })
     .from(jobs)
-    .where(and(eq(jobs.tenant, tenant), eq(jobs.id, job)));
+    .where(matching(jobs, { tenant, id: job }));
   return found?.bytes ?? 0;
 }
 
@@ -91,7 +92,7 @@ export async function recoverJob(db: D1Database, { tenant, job }: StepMessage): 
   await drizzle(db)
     .update(jobs)
     .set({ ...INTERRUPTED, sent: sql`${jobs.sent} + 1` })
-    .where(and(eq(jobs.tenant, tenant), eq(jobs.id, job), isNotNull(jobs.wakeAt)));
+    .where(matching(jobs, { tenant, id: job }, isNotNull(jobs.wakeAt)));
 }
 
 /** Sets when `takeDue` returns a step, for a platform that uses the database as its queue. */
@@ -99,5 +100,5 @@ export async function scheduleStep(db: D1Database, { tenant, job }: StepMessage,
   await drizzle(db)
     .update(jobs)
     .set({ wakeAt: at })
-    .where(and(eq(jobs.tenant, tenant), eq(jobs.id, job), isNotNull(jobs.wakeAt)));
+    .where(matching(jobs, { tenant, id: job }, isNotNull(jobs.wakeAt)));
 }

@@ -1,5 +1,6 @@
 import { and, eq, gte, type InferSelectModel, isNull, type SQL, sql } from 'drizzle-orm';
 import { jsonText } from './dialect.ts';
+import { matching } from './rows.ts';
 import { eventDeliveries, events, subscriptions } from './schema/events.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -74,8 +75,9 @@ function wanted({ db, tenant }: TenantStore, which: SQL | undefined, now: number
     .from(events)
     .innerJoin(subscriptions, eq(subscriptions.tenant, events.tenant))
     .where(
-      and(
-        eq(events.tenant, tenant),
+      matching(
+        events,
+        { tenant },
         sql`instr(${subscriptions.types}, ' ' || ${events.type} || ' ') > 0`,
         isCovered,
         which,

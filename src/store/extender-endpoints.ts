@@ -1,36 +1,24 @@
 import { and, eq, type InferSelectModel } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
-import { from, newestFirst, type Page } from './page.ts';
+import { type Page, selectPage } from './page.ts';
 import { inReach } from './reach.ts';
+import { matching, selectOne } from './rows.ts';
 import { extenderEndpoints } from './schema/extenders.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
 export type StoredExtender = InferSelectModel<typeof extenderEndpoints>;
 
 /** Looks up an endpoint across tenants, because a scheduler's request has only the address. */
-export async function extenderByAddress(
-  db: D1Database,
-  addressHash: string,
-): Promise<StoredExtender | undefined> {
-  const [endpoint] = await drizzle(db)
-    .select()
-    .from(extenderEndpoints)
-    .where(eq(extenderEndpoints.addressHash, addressHash));
-  return endpoint;
+export function extenderByAddress(db: D1Database, addressHash: string): Promise<StoredExtender | undefined> {
+  return selectOne(drizzle(db), extenderEndpoints, eq(extenderEndpoints.addressHash, addressHash));
 }
 
 export function listExtenders(store: TenantStore, page: Page): Promise<StoredExtender[]> {
-  return store.db
-    .select()
-    .from(extenderEndpoints)
-    .where(and(visible(store), from(extenderEndpoints, page)))
-    .orderBy(...newestFirst(extenderEndpoints))
-    .limit(page.limit);
+  return selectPage(store.db, extenderEndpoints, visible(store), page);
 }
 
-export async function extenderById(store: TenantStore, id: string): Promise<StoredExtender | undefined> {
-  const [endpoint] = await store.db.select().from(extenderEndpoints).where(itself(store, id));
-  return endpoint;
+export function extenderById(store: TenantStore, id: string): Promise<StoredExtender | undefined> {
+  return selectOne(store.db, extenderEndpoints, itself(store, id));
 }
 
 export function addExtender({ db, tenant }: TenantStore, row: Omit<StoredExtender, 'tenant'>): Statement {
@@ -42,7 +30,7 @@ export function removeExtender(store: TenantStore, id: string): Statement {
 }
 
 function visible(store: TenantStore) {
-  return and(eq(extenderEndpoints.tenant, store.tenant), inReach(store, extenderEndpoints.deployment));
+  return matching(extenderEndpoints, { tenant: store.tenant }, inReach(store, extenderEndpoints.deployment));
 }
 
 function itself(store: TenantStore, id: string) {

@@ -1,5 +1,6 @@
 import { and, eq, inArray, isNull, sql } from 'drizzle-orm';
 import { isAmong, jsonNumber, jsonText } from './dialect.ts';
+import { matching } from './rows.ts';
 import { extenderPlaces as places } from './schema/extenders.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -34,7 +35,7 @@ export async function hasPlaces({ db, tenant }: TenantStore, plan: string): Prom
   const found = await db
     .select({ plan: places.plan })
     .from(places)
-    .where(and(eq(places.tenant, tenant), eq(places.plan, plan)))
+    .where(matching(places, { tenant, plan }))
     .limit(1);
   return found.length > 0;
 }
@@ -51,7 +52,7 @@ export async function takePlace(
   pod: string,
   offered?: readonly string[],
 ): Promise<string | undefined> {
-  const inPlan = and(eq(places.tenant, tenant), eq(places.plan, plan));
+  const inPlan = matching(places, { tenant, plan });
   const own = and(inPlan, eq(places.pod, pod));
   const isOffered = offered ? isAmong(sql`node`, offered) : sql`true`;
   const free = sql`SELECT rowid FROM ${places} WHERE ${freePlaces(tenant, plan, workloads)} AND ${isOffered} ORDER BY position LIMIT 1`;
@@ -79,10 +80,5 @@ export async function hasFreePlace(
 }
 
 function freePlaces(tenant: string, plan: string, workloads: readonly string[]) {
-  return and(
-    eq(places.tenant, tenant),
-    eq(places.plan, plan),
-    isNull(places.pod),
-    inArray(places.workload, [...workloads]),
-  );
+  return matching(places, { tenant, plan }, isNull(places.pod), inArray(places.workload, [...workloads]));
 }

@@ -1,4 +1,5 @@
-import { and, eq, type InferSelectModel, sql } from 'drizzle-orm';
+import { type InferSelectModel, sql } from 'drizzle-orm';
+import { matching } from './rows.ts';
 import { idempotencyKeys } from './schema/idempotency.ts';
 import type { TenantStore } from './tenant-store.ts';
 
@@ -10,11 +11,11 @@ export type Claim = Omit<InferSelectModel<typeof idempotencyKeys>, 'tenant'>;
  * @param now milliseconds since 1970
  */
 export async function claim({ db, tenant }: TenantStore, wanted: Claim, now: number): Promise<Claim> {
-  const isSame = and(
-    eq(idempotencyKeys.tenant, tenant),
-    eq(idempotencyKeys.operation, wanted.operation),
-    eq(idempotencyKeys.keyDigest, wanted.keyDigest),
-  );
+  const isSame = matching(idempotencyKeys, {
+    tenant,
+    operation: wanted.operation,
+    keyDigest: wanted.keyDigest,
+  });
   const [, found] = await db.batch([
     db
       .insert(idempotencyKeys)
@@ -46,10 +47,5 @@ export async function release({ db, tenant }: TenantStore, held: Claim): Promise
 }
 
 function rowOf(tenant: string, { operation, keyDigest, resource }: Claim) {
-  return and(
-    eq(idempotencyKeys.tenant, tenant),
-    eq(idempotencyKeys.operation, operation),
-    eq(idempotencyKeys.keyDigest, keyDigest),
-    eq(idempotencyKeys.resource, resource),
-  );
+  return matching(idempotencyKeys, { tenant, operation, keyDigest, resource });
 }

@@ -1,4 +1,5 @@
-import { and, eq, inArray, min } from 'drizzle-orm';
+import { eq, inArray, min } from 'drizzle-orm';
+import { matching } from './rows.ts';
 import { jobCounts, jobs } from './schema/jobs.ts';
 import type { TenantStore } from './tenant-store.ts';
 
@@ -12,7 +13,7 @@ export async function countJobs({ db, tenant }: TenantStore) {
     db
       .select({ since: min(jobs.createdAt) })
       .from(jobs)
-      .where(and(eq(jobs.tenant, tenant), inArray(jobs.state, ['queued', 'running']))),
+      .where(matching(jobs, { tenant }, inArray(jobs.state, ['queued', 'running']))),
   ]);
   return { states, waitingSince: oldest?.since ?? null };
 }

@@ -2,6 +2,7 @@ import { and, eq, isNotNull, type SQL, sql } from 'drizzle-orm';
 import { approveByPolicy } from './approval-policy.ts';
 import { jsonPair, jsonText } from './dialect.ts';
 import { deliver } from './events.ts';
+import { matching } from './rows.ts';
 import { deploymentPlans, deployments, deploymentTexts } from './schema/deployments.ts';
 import { events } from './schema/events.ts';
 import { jobs, jobTexts } from './schema/jobs.ts';
@@ -13,16 +14,16 @@ import type { Statement, TenantStore } from './tenant-store.ts';
  */
 export function afterEnd({ db, tenant }: TenantStore, job: string, now: number): Statement[] {
   const store = { db, tenant };
-  const hasEnded = and(eq(jobs.tenant, tenant), eq(jobs.id, job), isNotNull(jobs.endedAt));
+  const hasEnded = matching(jobs, { tenant, id: job }, isNotNull(jobs.endedAt));
   const best = jsonText(jobs.progress, '.best');
   // Each has at most one event of this kind, so the event's ID is derived from its own.
   const eventOf = (id: SQL.Aliased | SQL) => sql`'evt_' || substr(${id}, 5)`;
   const planned = db
     .select({ id: deploymentPlans.id })
     .from(deploymentPlans)
-    .where(and(eq(deploymentPlans.tenant, tenant), eq(deploymentPlans.job, job)));
-  const isPlanning = and(eq(deploymentPlans.tenant, tenant), eq(deploymentPlans.state, 'planning'));
-  const ofPlan = and(eq(deploymentPlans.tenant, jobs.tenant), eq(deploymentPlans.job, jobs.id));
+    .where(matching(deploymentPlans, { tenant, job }));
+  const isPlanning = matching(deploymentPlans, { tenant, state: 'planning' });
+  const ofPlan = matching(deploymentPlans, { tenant: jobs.tenant, job: jobs.id });
 
   const tellOfJob = db
     .insert(events)
@@ -55,7 +56,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
         .innerJoin(jobs, ofPlan)
         .innerJoin(
           deployments,
-          and(eq(deployments.tenant, deploymentPlans.tenant), eq(deployments.id, deploymentPlans.deployment)),
+          matching(deployments, { tenant: deploymentPlans.tenant, id: deploymentPlans.deployment }),
         )
         .where(and(hasEnded, isPlanning)),
     )
@@ -73,10 +74,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
       })
       .from(deploymentPlans)
       .innerJoin(jobs, ofPlan)
-      .innerJoin(
-        jobTexts,
-        and(eq(jobTexts.tenant, jobs.tenant), eq(jobTexts.job, jobs.id), eq(jobTexts.kind, 'plan')),
-      )
+      .innerJoin(jobTexts, matching(jobTexts, { tenant: jobs.tenant, job: jobs.id, kind: 'plan' }))
       .where(and(hasEnded, isPlanning)),
   );
   const summary = db.select({ best }).from(jobs).where(hasEnded);

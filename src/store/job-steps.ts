@@ -2,6 +2,7 @@ import { and, asc, eq, inArray, isNotNull, lte, sql } from 'drizzle-orm';
 import { databaseFault } from './fault.ts';
 import { afterEnd } from './job-end.ts';
 import type { StoredJob } from './jobs.ts';
+import { matching } from './rows.ts';
 import { jobEvents, jobStates, jobs } from './schema/jobs.ts';
 import { plans } from './schema/plans.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
@@ -30,15 +31,7 @@ export async function claimStep(
   const [job] = await db
     .update(jobs)
     .set(begun(sql`${jobs.attempts} + 1`, now))
-    .where(
-      and(
-        eq(jobs.tenant, tenant),
-        eq(jobs.id, id),
-        eq(jobs.step, step),
-        isNotNull(jobs.wakeAt),
-        lte(jobs.leaseUntil, now),
-      ),
-    )
+    .where(matching(jobs, { tenant, id, step }, isNotNull(jobs.wakeAt), lte(jobs.leaseUntil, now)))
     .returning();
   return job;
 }
@@ -53,14 +46,7 @@ export async function releaseStep({ db, tenant }: TenantStore, job: StoredJob): 
   await db
     .update(jobs)
     .set({ leaseUntil: 0 })
-    .where(
-      and(
-        eq(jobs.tenant, tenant),
-        eq(jobs.id, job.id),
-        eq(jobs.step, job.step),
-        eq(jobs.attempts, job.attempts),
-      ),
-    );
+    .where(matching(jobs, { tenant, id: job.id, step: job.step, attempts: job.attempts }));
 }
 
 /**
@@ -78,9 +64,7 @@ export async function refundAttempt(
   await db
     .update(jobs)
     .set({ attempts: sql`${jobs.attempts} - 1`, leaseUntil: 0, wakeAt: retryAt + RESEND })
-    .where(
-      and(eq(jobs.tenant, tenant), eq(jobs.id, id), isNotNull(jobs.wakeAt), inArray(jobs.leaseUntil, leases)),
-    );
+    .where(matching(jobs, { tenant, id }, isNotNull(jobs.wakeAt), inArray(jobs.leaseUntil, leases)));
 }
 
 /** The saved search state. Undefined before the first step. */
@@ -88,7 +72,7 @@ export async function searchState({ db, tenant }: TenantStore, id: string): Prom
   const pieces = await db
     .select({ bytes: jobStates.bytes })
     .from(jobStates)
-    .where(and(eq(jobStates.tenant, tenant), eq(jobStates.job, id)))
+    .where(matching(jobStates, { tenant, job: id }))
     .orderBy(asc(jobStates.position));
   if (pieces.length === 0) return undefined;
   const whole = new Uint8Array(pieces.reduce((sum, { bytes }) => sum + bytes.length, 0));
@@ -128,7 +112,7 @@ export async function saveStep(
   goesOn: boolean,
   others: readonly Statement[] = [],
 ): Promise<StoredJob | undefined> {
-  const ofJob = and(eq(jobs.tenant, tenant), eq(jobs.id, id));
+  const ofJob = matching(jobs, { tenant, id });
   const isOver = search === undefined;
   // If the job is no longer at this step, the subquery is null. That violates NOT NULL and aborts the batch.
   const next = sql<number>`(SELECT ${jobs.step} + 1 FROM ${jobs} WHERE ${and(ofJob, eq(jobs.step, step), isNotNull(jobs.wakeAt))})`;
@@ -145,7 +129,7 @@ export async function saveStep(
     .where(ofJob)
     .returning();
   const writes: Statement[] = [
-    db.delete(jobStates).where(and(eq(jobStates.tenant, tenant), eq(jobStates.job, id))),
+    db.delete(jobStates).where(matching(jobStates, { tenant, job: id })),
     ...pieces(search).map((bytes, position) =>
       db.insert(jobStates).values({ tenant, job: id, position, bytes }),
     ),
@@ -161,7 +145,7 @@ export async function saveStep(
     const answer = db
       .select({ id: plans.id })
       .from(plans)
-      .where(and(eq(plans.tenant, tenant), eq(plans.questionDigest, answers)));
+      .where(matching(plans, { tenant, questionDigest: answers }));
     writes.push(
       db
         .update(jobs)

@@ -1,5 +1,6 @@
 import { and, eq, gt, lte, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
+import { matching } from './rows.ts';
 import { jobTickets } from './schema/jobs.ts';
 import type { TenantStore } from './tenant-store.ts';
 
@@ -16,9 +17,7 @@ export async function addTicket({ db, tenant }: TenantStore, ticket: Ticket, now
   await db.batch([
     db
       .delete(jobTickets)
-      .where(
-        and(eq(jobTickets.tenant, tenant), eq(jobTickets.job, ticket.job), lte(jobTickets.expiresAt, now)),
-      ),
+      .where(matching(jobTickets, { tenant, job: ticket.job }, lte(jobTickets.expiresAt, now))),
     db.insert(jobTickets).values({ tenant, ...ticket }),
   ]);
 }

@@ -1,7 +1,8 @@
-import { and, asc, eq, gt, isNotNull, type SQL, sql } from 'drizzle-orm';
+import { asc, eq, gt, isNotNull, type SQL, sql } from 'drizzle-orm';
 import { afterEnd } from './job-end.ts';
-import { from, newestFirst, type Page } from './page.ts';
+import { type Page, selectPage } from './page.ts';
 import { jobInReach } from './reach.ts';
+import { matching, selectOne } from './rows.ts';
 import { deploymentPlans } from './schema/deployments.ts';
 import { jobEvents, jobs } from './schema/jobs.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
@@ -52,12 +53,8 @@ export function newJob(
   ];
 }
 
-export async function jobById({ db, tenant }: TenantStore, id: string): Promise<StoredJob | undefined> {
-  const [job] = await db
-    .select()
-    .from(jobs)
-    .where(and(eq(jobs.tenant, tenant), eq(jobs.id, id)));
-  return job;
+export function jobById({ db, tenant }: TenantStore, id: string): Promise<StoredJob | undefined> {
+  return selectOne(db, jobs, matching(jobs, { tenant, id }));
 }
 
 /** The deployment plan that a job solves. */
@@ -65,7 +62,7 @@ export async function planIdOfJob({ db, tenant }: TenantStore, job: string): Pro
   const [plan] = await db
     .select({ id: deploymentPlans.id })
     .from(deploymentPlans)
-    .where(and(eq(deploymentPlans.tenant, tenant), eq(deploymentPlans.job, job)));
+    .where(matching(deploymentPlans, { tenant, job }));
   return plan?.id;
 }
 
@@ -89,12 +86,7 @@ export function listJobs(
   // Labels hold no quotes, so a pair's JSON text is found only as a whole. LIKE would ignore case.
   for (const [key, value] of labels)
     filters.push(sql`replace(${jobs.labels}, ${`"${key}":"${value}"`}, '') <> ${jobs.labels}`);
-  return db
-    .select()
-    .from(jobs)
-    .where(and(eq(jobs.tenant, tenant), from(jobs, page), ...filters))
-    .orderBy(...newestFirst(jobs))
-    .limit(page.limit);
+  return selectPage(db, jobs, matching(jobs, { tenant }, ...filters), page);
 }
 
 /** The job's request or best plan, as JSON. Null if there is none. */
@@ -126,7 +118,7 @@ export function eventsAfter(
   return db
     .select({ step: jobEvents.step, progress: jobEvents.progress })
     .from(jobEvents)
-    .where(and(eq(jobEvents.tenant, tenant), eq(jobEvents.job, id), gt(jobEvents.step, step)))
+    .where(matching(jobEvents, { tenant, job: id }, gt(jobEvents.step, step)))
     .orderBy(asc(jobEvents.step))
     .limit(100);
 }
@@ -142,7 +134,7 @@ export async function stopJob(
   now: number,
   others: readonly Statement[] = [],
 ): Promise<boolean> {
-  const isActive = and(eq(jobs.tenant, tenant), eq(jobs.id, id), isNotNull(jobs.wakeAt));
+  const isActive = matching(jobs, { tenant, id }, isNotNull(jobs.wakeAt));
   const progress = sql<string>`json_set(${jobs.progress}, '$.state', 'stopped')`;
   const [, stopped] = await db.batch([
     db.insert(jobEvents).select(
@@ -176,5 +168,5 @@ export async function stopJob(
 
 /** Deletes a job with all its rows, in the caller's batch. */
 export function eraseJob({ db, tenant }: TenantStore, id: string): Statement {
-  return db.delete(jobs).where(and(eq(jobs.tenant, tenant), eq(jobs.id, id)));
+  return db.delete(jobs).where(matching(jobs, { tenant, id }));
 }

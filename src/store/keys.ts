@@ -1,7 +1,8 @@
-import { and, eq, isNull } from 'drizzle-orm';
+import { eq, isNull } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { formerOnce } from './former-secrets.ts';
-import { from, newestFirst, type Page } from './page.ts';
+import { type Page, selectPage } from './page.ts';
+import { matching, selectOne } from './rows.ts';
 import { apiKeys } from './schema/keys.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
 
@@ -9,26 +10,16 @@ export type StoredKey = Row<typeof apiKeys, 'deployments' | 'actor'>;
 export type NewKey = Omit<StoredKey, 'tenant' | 'formerSecrets' | 'revokedAt'>;
 
 /** Looks up a key across tenants, because the key determines the tenant. */
-export async function findKey(db: D1Database, id: string): Promise<StoredKey | undefined> {
-  const [key] = await drizzle(db).select().from(apiKeys).where(eq(apiKeys.id, id));
-  return key;
+export function findKey(db: D1Database, id: string): Promise<StoredKey | undefined> {
+  return selectOne(drizzle(db), apiKeys, eq(apiKeys.id, id));
 }
 
 export function listKeys({ db, tenant }: TenantStore, page: Page): Promise<StoredKey[]> {
-  return db
-    .select()
-    .from(apiKeys)
-    .where(and(eq(apiKeys.tenant, tenant), from(apiKeys, page)))
-    .orderBy(...newestFirst(apiKeys))
-    .limit(page.limit);
+  return selectPage(db, apiKeys, matching(apiKeys, { tenant }), page);
 }
 
-export async function keyById({ db, tenant }: TenantStore, id: string): Promise<StoredKey | undefined> {
-  const [key] = await db
-    .select()
-    .from(apiKeys)
-    .where(and(eq(apiKeys.tenant, tenant), eq(apiKeys.id, id)));
-  return key;
+export function keyById({ db, tenant }: TenantStore, id: string): Promise<StoredKey | undefined> {
+  return selectOne(db, apiKeys, matching(apiKeys, { tenant, id }));
 }
 
 export function addKey({ db, tenant }: TenantStore, key: NewKey): Statement {
@@ -39,7 +30,7 @@ export function revokeKey({ db, tenant }: TenantStore, id: string, at: number): 
   return db
     .update(apiKeys)
     .set({ revokedAt: at })
-    .where(and(eq(apiKeys.tenant, tenant), eq(apiKeys.id, id), isNull(apiKeys.revokedAt)));
+    .where(matching(apiKeys, { tenant, id }, isNull(apiKeys.revokedAt)));
 }
 
 /** Sets a new secret. The previous one stays valid for a day. */
@@ -47,5 +38,5 @@ export function rotateKey({ db, tenant }: TenantStore, id: string, next: string,
   return db
     .update(apiKeys)
     .set({ secretHash: next, formerSecrets: formerOnce(apiKeys.secretHash, apiKeys.formerSecrets, now) })
-    .where(and(eq(apiKeys.tenant, tenant), eq(apiKeys.id, id)));
+    .where(matching(apiKeys, { tenant, id }));
 }

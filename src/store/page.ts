@@ -1,5 +1,6 @@
 import { and, desc, lt, lte, or, type SQL } from 'drizzle-orm';
-import type { SQLiteColumn } from 'drizzle-orm/sqlite-core';
+import type { DrizzleD1Database } from 'drizzle-orm/d1';
+import type { SQLiteColumn, SQLiteTable } from 'drizzle-orm/sqlite-core';
 
 /** A row's position in a list, which is sorted newest first, then by ID. */
 export interface Position {
@@ -25,4 +26,19 @@ export function from({ createdAt, id }: Listed, { after }: Page): SQL | undefine
 
 export function newestFirst({ createdAt, id }: Listed): SQL[] {
   return [desc(createdAt), desc(id)];
+}
+
+/** The query for one page of the rows that meet a condition. */
+export function selectPage<T extends SQLiteTable & Listed>(
+  db: DrizzleD1Database,
+  table: T,
+  condition: SQL | undefined,
+  page: Page,
+) {
+  return db
+    .select()
+    .from(table)
+    .where(and(condition, from(table, page)))
+    .orderBy(...newestFirst(table))
+    .limit(page.limit);
 }

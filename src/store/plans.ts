@@ -1,5 +1,6 @@
-import { and, eq, type SQL, sql } from 'drizzle-orm';
+import { eq, type SQL, sql } from 'drizzle-orm';
 import { decompress } from './compression.ts';
+import { matching } from './rows.ts';
 import { askedBodies, plans } from './schema/plans.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 import { insertText, selectChunks } from './texts.ts';
@@ -33,19 +34,13 @@ export function planByBody(
   const asked = store.db
     .select({ questionDigest: askedBodies.questionDigest })
     .from(askedBodies)
-    .where(
-      and(
-        eq(askedBodies.tenant, store.tenant),
-        eq(askedBodies.bodyDigest, bodyDigest),
-        eq(askedBodies.solverVersion, solverVersion),
-      ),
-    );
+    .where(matching(askedBodies, { tenant: store.tenant, bodyDigest, solverVersion }));
   return readPlan(store, eq(plans.questionDigest, asked));
 }
 
 async function readPlan(store: TenantStore, condition: SQL): Promise<StoredPlan | null> {
   const { db, tenant } = store;
-  const where = and(eq(plans.tenant, tenant), condition);
+  const where = matching(plans, { tenant }, condition);
   const [[plan], chunks] = await db.batch([
     db.select({ id: plans.id, questionDigest: plans.questionDigest }).from(plans).where(where),
     selectChunks(store, { questionDigest: sql`(SELECT question_digest FROM plans WHERE ${where})` }),
@@ -87,25 +82,22 @@ export async function savePlan(
   const [row, ...pieces] = inserts;
   const [, stored] = await db.batch([
     row,
-    db
-      .select({ id: plans.id })
-      .from(plans)
-      .where(and(eq(plans.tenant, tenant), eq(plans.questionDigest, questionDigest))),
-    db
-      .insert(askedBodies)
-      .values({ tenant, bodyDigest, solverVersion, questionDigest })
-      .onConflictDoNothing(),
+    db.select({ id: plans.id }).from(plans).where(matching(plans, { tenant, questionDigest })),
+    insertBody(store, { bodyDigest, solverVersion, questionDigest }),
     ...pieces,
   ]);
   return stored[0]?.id ?? null;
 }
 
+type AskedBody = Omit<typeof askedBodies.$inferInsert, 'tenant'>;
+
 /** Maps a request body to its cached plan. */
-export async function saveBody(
-  { db, tenant }: TenantStore,
-  body: { bodyDigest: string; solverVersion: string; questionDigest: string },
-): Promise<void> {
-  await db
+export async function saveBody(store: TenantStore, body: AskedBody): Promise<void> {
+  await insertBody(store, body);
+}
+
+function insertBody({ db, tenant }: TenantStore, body: AskedBody): Statement {
+  return db
     .insert(askedBodies)
     .values({ tenant, ...body })
     .onConflictDoNothing();

@@ -1,6 +1,7 @@
-import { and, eq, not, or, type SQL, sql } from 'drizzle-orm';
+import { not, or, type SQL, sql } from 'drizzle-orm';
 import type { SQLiteColumn } from 'drizzle-orm/sqlite-core';
 import { isAmong } from './dialect.ts';
+import { matching } from './rows.ts';
 import { deployments } from './schema/deployments.ts';
 import { subscriptions } from './schema/events.ts';
 import { jobs } from './schema/jobs.ts';
@@ -31,7 +32,7 @@ export function subscriptionInReach({ reach }: TenantStore): SQL | undefined {
 }
 
 export async function reachesJob(store: TenantStore, id: string): Promise<boolean> {
-  const isIt = and(eq(jobs.tenant, store.tenant), eq(jobs.id, id), jobInReach(store));
+  const isIt = matching(jobs, { tenant: store.tenant, id }, jobInReach(store));
   return (await store.db.select({ id: jobs.id }).from(jobs).where(isIt)).length > 0;
 }
 

@@ -1,7 +1,8 @@
-import { and, eq } from 'drizzle-orm';
+import { eq } from 'drizzle-orm';
 import { formerOnce } from './former-secrets.ts';
-import { from, newestFirst, type Page } from './page.ts';
+import { from, newestFirst, type Page, selectPage } from './page.ts';
 import { subscriptionInReach } from './reach.ts';
+import { matching, selectOne } from './rows.ts';
 import { eventDeliveries, events, subscriptions } from './schema/events.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
 
@@ -14,23 +15,20 @@ export type NewSubscription = Pick<
 export const DELIVERY_STATES = eventDeliveries.state.enumValues;
 
 export function listSubscriptions(store: TenantStore, page: Page): Promise<StoredSubscription[]> {
-  return store.db
-    .select()
-    .from(subscriptions)
-    .where(and(eq(subscriptions.tenant, store.tenant), subscriptionInReach(store), from(subscriptions, page)))
-    .orderBy(...newestFirst(subscriptions))
-    .limit(page.limit);
+  return selectPage(
+    store.db,
+    subscriptions,
+    matching(subscriptions, { tenant: store.tenant }, subscriptionInReach(store)),
+    page,
+  );
 }
 
-export async function subscriptionById(
-  store: TenantStore,
-  id: string,
-): Promise<StoredSubscription | undefined> {
-  const [found] = await store.db
-    .select()
-    .from(subscriptions)
-    .where(and(eq(subscriptions.tenant, store.tenant), subscriptionInReach(store), eq(subscriptions.id, id)));
-  return found;
+export function subscriptionById(store: TenantStore, id: string): Promise<StoredSubscription | undefined> {
+  return selectOne(
+    store.db,
+    subscriptions,
+    matching(subscriptions, { tenant: store.tenant }, subscriptionInReach(store), eq(subscriptions.id, id)),
+  );
 }
 
 export function addSubscription({ db, tenant }: TenantStore, subscription: NewSubscription): Statement {
@@ -42,10 +40,7 @@ export function changeSubscription(
   id: string,
   changes: Partial<Omit<StoredSubscription, 'tenant' | 'id'>>,
 ): Statement {
-  return db
-    .update(subscriptions)
-    .set(changes)
-    .where(and(eq(subscriptions.tenant, tenant), eq(subscriptions.id, id)));
+  return db.update(subscriptions).set(changes).where(matching(subscriptions, { tenant, id }));
 }
 
 /** Sets a new secret. For a day, events are also signed with the previous one. */
@@ -54,12 +49,12 @@ export function rotateSubscription(store: TenantStore, id: string, secret: strin
   return store.db
     .update(subscriptions)
     .set({ secret, formerSecrets })
-    .where(and(eq(subscriptions.tenant, store.tenant), eq(subscriptions.id, id)));
+    .where(matching(subscriptions, { tenant: store.tenant, id }));
 }
 
 /** Deletes a subscription and its deliveries. */
 export function eraseSubscription({ db, tenant }: TenantStore, id: string): Statement {
-  return db.delete(subscriptions).where(and(eq(subscriptions.tenant, tenant), eq(subscriptions.id, id)));
+  return db.delete(subscriptions).where(matching(subscriptions, { tenant, id }));
 }
 
 export function listDeliveries({ db, tenant }: TenantStore, subscription: string, page: Page) {
@@ -76,14 +71,8 @@ export function listDeliveries({ db, tenant }: TenantStore, subscription: string
       result: eventDeliveries.result,
     })
     .from(eventDeliveries)
-    .innerJoin(events, and(eq(events.tenant, eventDeliveries.tenant), eq(events.id, eventDeliveries.event)))
-    .where(
-      and(
-        eq(eventDeliveries.tenant, tenant),
-        eq(eventDeliveries.subscription, subscription),
-        from(order, page),
-      ),
-    )
+    .innerJoin(events, matching(events, { tenant: eventDeliveries.tenant, id: eventDeliveries.event }))
+    .where(matching(eventDeliveries, { tenant, subscription }, from(order, page)))
     .orderBy(...newestFirst(order))
     .limit(page.limit);
 }

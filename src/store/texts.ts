@@ -1,6 +1,7 @@
-import { and, asc, eq, type SQL, sql } from 'drizzle-orm';
+import { asc, type SQL, sql } from 'drizzle-orm';
 import { chunk } from './chunk.ts';
 import { compress, decompress } from './compression.ts';
+import { matching } from './rows.ts';
 import { deploymentTexts } from './schema/deployments.ts';
 import { jobTexts } from './schema/jobs.ts';
 import { planChunks } from './schema/plans.ts';
@@ -19,10 +20,7 @@ export type TextAddress<Key = string | SQL> =
 
 function locate(tenant: string, address: TextAddress) {
   const table = 'job' in address ? jobTexts : 'deployment' in address ? deploymentTexts : planChunks;
-  const parts = Object.entries({ tenant, ...address }).map(([column, value]) =>
-    eq(Reflect.get(table, column), value),
-  );
-  return { table, where: and(...parts) };
+  return { table, where: matching(table, { tenant, ...address }) };
 }
 
 /** Statements that store a text unless it exists. One per chunk, because D1 limits the size of a statement. */

@@ -1,7 +1,8 @@
-import { and, desc, eq, gt, type InferSelectModel, isNotNull, lte, sql } from 'drizzle-orm';
+import { and, desc, gt, type InferSelectModel, isNotNull, lte, sql } from 'drizzle-orm';
 import { isAmong } from './dialect.ts';
 import { databaseFault } from './fault.ts';
-import { from, newestFirst, type Page } from './page.ts';
+import { type Page, selectPage } from './page.ts';
+import { matching, selectOne } from './rows.ts';
 import { jobs } from './schema/jobs.ts';
 import { webhookDeliveries, webhookIncidents } from './schema/webhooks.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
@@ -14,25 +15,16 @@ export function listDeliveries(
   page: Page,
 ): Promise<StoredDelivery[]> {
   const table = webhookDeliveries;
-  return db
-    .select()
-    .from(table)
-    .where(and(eq(table.tenant, tenant), eq(table.endpoint, endpoint), from(table, page)))
-    .orderBy(...newestFirst(table))
-    .limit(page.limit);
+  return selectPage(db, table, matching(table, { tenant, endpoint }), page);
 }
 
-export async function deliveryById(
+export function deliveryById(
   { db, tenant }: TenantStore,
   endpoint: string,
   id: string,
 ): Promise<StoredDelivery | undefined> {
   const table = webhookDeliveries;
-  const [delivery] = await db
-    .select()
-    .from(table)
-    .where(and(eq(table.tenant, tenant), eq(table.endpoint, endpoint), eq(table.id, id)));
-  return delivery;
+  return selectOne(db, table, matching(table, { tenant, endpoint, id }));
 }
 
 /** The incidents that an endpoint has seen since a time, and the last job that it started. */
@@ -52,10 +44,7 @@ export async function knownTo(
       .from(webhookIncidents)
       .innerJoin(
         webhookDeliveries,
-        and(
-          eq(webhookDeliveries.tenant, webhookIncidents.tenant),
-          eq(webhookDeliveries.id, webhookIncidents.delivery),
-        ),
+        matching(webhookDeliveries, { tenant: webhookIncidents.tenant, id: webhookIncidents.delivery }),
       )
       .where(and(these(tenant, endpoint, identities), gt(webhookIncidents.createdAt, since))),
     db
@@ -66,14 +55,8 @@ export async function knownTo(
         state: jobs.state,
       })
       .from(webhookDeliveries)
-      .leftJoin(jobs, and(eq(jobs.tenant, webhookDeliveries.tenant), eq(jobs.id, webhookDeliveries.job)))
-      .where(
-        and(
-          eq(webhookDeliveries.tenant, tenant),
-          eq(webhookDeliveries.endpoint, endpoint),
-          isNotNull(webhookDeliveries.turn),
-        ),
-      )
+      .leftJoin(jobs, matching(jobs, { tenant: webhookDeliveries.tenant, id: webhookDeliveries.job }))
+      .where(matching(webhookDeliveries, { tenant, endpoint }, isNotNull(webhookDeliveries.turn)))
       .orderBy(desc(webhookDeliveries.turn))
       .limit(1),
   ]);
@@ -114,9 +97,5 @@ export function isOvertaken(error: unknown): boolean {
 }
 
 function these(tenant: string, endpoint: string, identities: readonly string[]) {
-  return and(
-    eq(webhookIncidents.tenant, tenant),
-    eq(webhookIncidents.endpoint, endpoint),
-    isAmong(webhookIncidents.identity, identities),
-  );
+  return matching(webhookIncidents, { tenant, endpoint }, isAmong(webhookIncidents.identity, identities));
 }

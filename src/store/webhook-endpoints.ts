@@ -1,8 +1,9 @@
 import { and, eq, type InferSelectModel } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { formerOnce } from './former-secrets.ts';
-import { from, newestFirst, type Page } from './page.ts';
+import { type Page, selectPage } from './page.ts';
 import { inReach } from './reach.ts';
+import { matching, selectOne } from './rows.ts';
 import { webhookEndpoints } from './schema/webhooks.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -15,29 +16,16 @@ export type EndpointRules = Pick<
 >;
 
 /** Looks up an endpoint across tenants, because a delivery has only the address. */
-export async function endpointByAddress(
-  db: D1Database,
-  addressHash: string,
-): Promise<StoredEndpoint | undefined> {
-  const [endpoint] = await drizzle(db)
-    .select()
-    .from(webhookEndpoints)
-    .where(eq(webhookEndpoints.addressHash, addressHash));
-  return endpoint;
+export function endpointByAddress(db: D1Database, addressHash: string): Promise<StoredEndpoint | undefined> {
+  return selectOne(drizzle(db), webhookEndpoints, eq(webhookEndpoints.addressHash, addressHash));
 }
 
 export function listEndpoints(store: TenantStore, page: Page): Promise<StoredEndpoint[]> {
-  return store.db
-    .select()
-    .from(webhookEndpoints)
-    .where(and(visible(store), from(webhookEndpoints, page)))
-    .orderBy(...newestFirst(webhookEndpoints))
-    .limit(page.limit);
+  return selectPage(store.db, webhookEndpoints, visible(store), page);
 }
 
-export async function endpointById(store: TenantStore, id: string): Promise<StoredEndpoint | undefined> {
-  const [endpoint] = await store.db.select().from(webhookEndpoints).where(itself(store, id));
-  return endpoint;
+export function endpointById(store: TenantStore, id: string): Promise<StoredEndpoint | undefined> {
+  return selectOne(store.db, webhookEndpoints, itself(store, id));
 }
 
 export function addEndpoint({ db, tenant }: TenantStore, row: NewEndpoint): Statement {
@@ -75,7 +63,7 @@ export function removeEndpoint(store: TenantStore, id: string): Statement {
 }
 
 function visible(store: TenantStore) {
-  return and(eq(webhookEndpoints.tenant, store.tenant), inReach(store, webhookEndpoints.deployment));
+  return matching(webhookEndpoints, { tenant: store.tenant }, inReach(store, webhookEndpoints.deployment));
 }
 
 function itself(store: TenantStore, id: string) {

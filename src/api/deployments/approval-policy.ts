@@ -1,7 +1,7 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { formatMoney, money } from '../../model/decimal.ts';
 import { Money } from '../../model/values/amounts.ts';
-import { setApprovalPolicy } from '../../store/approval-policy.ts';
+import { changeDeployment } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
@@ -69,16 +69,15 @@ export function approvalPolicy(app: OpenAPIHono<AppEnv>, service: Service): void
     async (context) => {
       const { deployment } = await findDeployment(context);
       const { minimumSaving, ...limits } = readInput(await readBody(context.req.raw), readPolicy);
+      // The store compares `minimumSaving` as a canonical decimal.
       const policy = {
         ...limits,
         ...(minimumSaving !== undefined && { minimumSaving: formatMoney(money(minimumSaving)) }),
       };
-      await writeAudited(
-        context,
-        service,
-        deployment.name,
-        setApprovalPolicy(storeOf(context), deployment.id, JSON.stringify(policy)),
-      );
+      const change = changeDeployment(storeOf(context), deployment.id, {
+        approvalPolicy: JSON.stringify(policy),
+      });
+      await writeAudited(context, service, deployment.name, change);
       return context.body(null, 204);
     },
   );

@@ -11,7 +11,7 @@ import {
   withBill,
 } from '../../planning/realized-saving.ts';
 import { appliedPlans } from '../../store/deployment-plans.ts';
-import { deploymentText, type KnownDeployment, setBills } from '../../store/deployments.ts';
+import { changeDeployment, deploymentText, type KnownDeployment } from '../../store/deployments.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
@@ -127,7 +127,8 @@ export async function recordBill(
   const history: BillHistory = deployment.bills
     ? JSON.parse(deployment.bills)
     : startHistory(billOf(await previous()), now);
-  return [setBills(store, deployment.id, JSON.stringify(withBill(history, billOf(next), now)))];
+  const bills = JSON.stringify(withBill(history, billOf(next), now));
+  return [changeDeployment(store, deployment.id, { bills })];
 }
 
 function realizedOf(history: BillHistory, now: number): z.infer<typeof RealizedSaving> {

@@ -1,14 +1,6 @@
 import { sql } from 'drizzle-orm';
-import {
-  foreignKey,
-  index,
-  integer,
-  primaryKey,
-  sqliteTable,
-  text,
-  uniqueIndex,
-} from 'drizzle-orm/sqlite-core';
-import { plainLength } from './columns.ts';
+import { index, integer, primaryKey, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
+import { deletedWith, plainLength } from './columns.ts';
 import { held } from './held.ts';
 
 /** Named deployments and their snapshot history. */
@@ -67,10 +59,7 @@ export const deploymentSnapshots = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
-    foreignKey({
-      columns: [table.tenant, table.deployment],
-      foreignColumns: [deployments.tenant, deployments.id],
-    }).onDelete('cascade'),
+    deletedWith([deployments.tenant, deployments.id], [table.tenant, table.deployment]),
     index('deployment_snapshots_listed').on(table.tenant, table.deployment, table.createdAt),
     index('deployment_snapshots_digest').on(table.tenant, table.deployment, table.digest),
     index('deployment_snapshots_expiry').on(table.confirmedAt).where(sql`held = 0`),
@@ -94,10 +83,7 @@ export const deploymentTexts = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.deployment, table.key, table.position] }),
-    foreignKey({
-      columns: [table.tenant, table.deployment],
-      foreignColumns: [deployments.tenant, deployments.id],
-    }).onDelete('cascade'),
+    deletedWith([deployments.tenant, deployments.id], [table.tenant, table.deployment]),
   ],
 );
 
@@ -138,10 +124,7 @@ export const deploymentPlans = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
-    foreignKey({
-      columns: [table.tenant, table.deployment],
-      foreignColumns: [deployments.tenant, deployments.id],
-    }).onDelete('cascade'),
+    deletedWith([deployments.tenant, deployments.id], [table.tenant, table.deployment]),
     index('deployment_plans_listed').on(table.tenant, table.deployment, table.createdAt),
     index('deployment_plans_job').on(table.tenant, table.job),
     index('deployment_plans_state').on(table.tenant, table.deployment, table.state, table.createdAt),
@@ -172,10 +155,7 @@ export const deploymentTargets = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.deployment] }),
-    foreignKey({
-      columns: [table.tenant, table.deployment],
-      foreignColumns: [deployments.tenant, deployments.id],
-    }).onDelete('cascade'),
+    deletedWith([deployments.tenant, deployments.id], [table.tenant, table.deployment]),
   ],
 );
 
@@ -193,10 +173,7 @@ export const deploymentDecisions = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
-    foreignKey({
-      columns: [table.tenant, table.plan],
-      foreignColumns: [deploymentPlans.tenant, deploymentPlans.id],
-    }).onDelete('cascade'),
+    deletedWith([deploymentPlans.tenant, deploymentPlans.id], [table.tenant, table.plan]),
     index('deployment_decisions_listed').on(table.tenant, table.deployment, table.createdAt),
     index('deployment_decisions_plan').on(table.tenant, table.plan),
   ],
@@ -206,10 +183,5 @@ export const deploymentDecisions = sqliteTable(
 export const releasedTexts = sqliteTable(
   'released_texts',
   { tenant: text().notNull(), deployment: text().notNull(), key: text().notNull() },
-  (table) => [
-    foreignKey({
-      columns: [table.tenant, table.deployment],
-      foreignColumns: [deployments.tenant, deployments.id],
-    }).onDelete('cascade'),
-  ],
+  (table) => [deletedWith([deployments.tenant, deployments.id], [table.tenant, table.deployment])],
 );

@@ -1,6 +1,6 @@
 import { sql } from 'drizzle-orm';
-import { foreignKey, index, integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
-import { deploymentLimit } from './columns.ts';
+import { index, integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import { deletedWith, deploymentLimit } from './columns.ts';
 import { formerSecrets } from './former-secrets.ts';
 
 /** Events, subscriptions and deliveries (`docs/guides/events.md`). */
@@ -78,13 +78,8 @@ export const eventDeliveries = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.subscription, table.event] }),
-    foreignKey({
-      columns: [table.tenant, table.subscription],
-      foreignColumns: [subscriptions.tenant, subscriptions.id],
-    }).onDelete('cascade'),
-    foreignKey({ columns: [table.tenant, table.event], foreignColumns: [events.tenant, events.id] }).onDelete(
-      'cascade',
-    ),
+    deletedWith([subscriptions.tenant, subscriptions.id], [table.tenant, table.subscription]),
+    deletedWith([events.tenant, events.id], [table.tenant, table.event]),
     index('event_deliveries_listed').on(table.tenant, table.subscription, table.createdAt),
     index('event_deliveries_event').on(table.tenant, table.event),
     index('event_deliveries_due').on(table.dueAt).where(sql`due_at IS NOT NULL`),

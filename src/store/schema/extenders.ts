@@ -1,13 +1,6 @@
 import { sql } from 'drizzle-orm';
-import {
-  foreignKey,
-  index,
-  integer,
-  primaryKey,
-  sqliteTable,
-  text,
-  uniqueIndex,
-} from 'drizzle-orm/sqlite-core';
+import { index, integer, primaryKey, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
+import { deletedWith } from './columns.ts';
 import { deploymentPlans } from './deployments.ts';
 
 /** Endpoints for kube-scheduler. Only the SHA-256 of each secret address is stored. */
@@ -45,10 +38,7 @@ export const extenderPlaces = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.plan, table.workload, table.position] }),
-    foreignKey({
-      columns: [table.tenant, table.plan],
-      foreignColumns: [deploymentPlans.tenant, deploymentPlans.id],
-    }).onDelete('cascade'),
+    deletedWith([deploymentPlans.tenant, deploymentPlans.id], [table.tenant, table.plan]),
     uniqueIndex('extender_places_pod').on(table.tenant, table.plan, table.pod).where(sql`pod IS NOT NULL`),
   ],
 );

@@ -1,14 +1,6 @@
 import { sql } from 'drizzle-orm';
-import {
-  customType,
-  foreignKey,
-  index,
-  integer,
-  primaryKey,
-  sqliteTable,
-  text,
-} from 'drizzle-orm/sqlite-core';
-import { plainLength } from './columns.ts';
+import { customType, index, integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import { deletedWith, plainLength } from './columns.ts';
 
 /** Plan requests that are solved in steps (`docs/design/jobs.md`). */
 
@@ -82,9 +74,7 @@ export const jobTexts = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.job, table.kind, table.position] }),
-    foreignKey({ columns: [table.tenant, table.job], foreignColumns: [jobs.tenant, jobs.id] }).onDelete(
-      'cascade',
-    ),
+    deletedWith([jobs.tenant, jobs.id], [table.tenant, table.job]),
   ],
 );
 
@@ -106,9 +96,7 @@ export const jobStates = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.job, table.position] }),
-    foreignKey({ columns: [table.tenant, table.job], foreignColumns: [jobs.tenant, jobs.id] }).onDelete(
-      'cascade',
-    ),
+    deletedWith([jobs.tenant, jobs.id], [table.tenant, table.job]),
   ],
 );
 
@@ -125,9 +113,7 @@ export const jobEvents = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.job, table.step] }),
-    foreignKey({ columns: [table.tenant, table.job], foreignColumns: [jobs.tenant, jobs.id] }).onDelete(
-      'cascade',
-    ),
+    deletedWith([jobs.tenant, jobs.id], [table.tenant, table.job]),
   ],
 );
 
@@ -143,9 +129,7 @@ export const jobTickets = sqliteTable(
   (table) => [
     index('job_tickets_job').on(table.tenant, table.job),
     index('job_tickets_expiry').on(table.expiresAt),
-    foreignKey({ columns: [table.tenant, table.job], foreignColumns: [jobs.tenant, jobs.id] }).onDelete(
-      'cascade',
-    ),
+    deletedWith([jobs.tenant, jobs.id], [table.tenant, table.job]),
   ],
 );
 

@@ -1,14 +1,6 @@
 import { sql } from 'drizzle-orm';
-import {
-  foreignKey,
-  index,
-  integer,
-  primaryKey,
-  sqliteTable,
-  text,
-  uniqueIndex,
-} from 'drizzle-orm/sqlite-core';
-import { plainLength } from './columns.ts';
+import { index, integer, primaryKey, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
+import { deletedWith, plainLength } from './columns.ts';
 import { held } from './held.ts';
 
 /** The plan cache. Digests come from `model/canonical.ts`. */
@@ -45,10 +37,7 @@ export const planChunks = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.questionDigest, table.position] }),
-    foreignKey({
-      columns: [table.tenant, table.questionDigest],
-      foreignColumns: [plans.tenant, plans.questionDigest],
-    }).onDelete('cascade'),
+    deletedWith([plans.tenant, plans.questionDigest], [table.tenant, table.questionDigest]),
   ],
 );
 
@@ -68,9 +57,6 @@ export const askedBodies = sqliteTable(
   (table) => [
     primaryKey({ columns: [table.tenant, table.bodyDigest, table.solverVersion] }),
     index('asked_bodies_question').on(table.tenant, table.questionDigest),
-    foreignKey({
-      columns: [table.tenant, table.questionDigest],
-      foreignColumns: [plans.tenant, plans.questionDigest],
-    }).onDelete('cascade'),
+    deletedWith([plans.tenant, plans.questionDigest], [table.tenant, table.questionDigest]),
   ],
 );

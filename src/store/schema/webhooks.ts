@@ -1,12 +1,5 @@
-import {
-  foreignKey,
-  index,
-  integer,
-  primaryKey,
-  sqliteTable,
-  text,
-  uniqueIndex,
-} from 'drizzle-orm/sqlite-core';
+import { index, integer, primaryKey, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
+import { deletedWith } from './columns.ts';
 import { formerSecrets } from './former-secrets.ts';
 
 /** Endpoints that receive alerts. Only the SHA-256 of each address and secret is stored. */
@@ -77,10 +70,7 @@ export const webhookDeliveries = sqliteTable(
     uniqueIndex('webhook_deliveries_turn').on(table.tenant, table.endpoint, table.turn),
     index('webhook_deliveries_expiry').on(table.createdAt),
     index('webhook_deliveries_listed').on(table.tenant, table.endpoint, table.createdAt),
-    foreignKey({
-      columns: [table.tenant, table.endpoint],
-      foreignColumns: [webhookEndpoints.tenant, webhookEndpoints.id],
-    }).onDelete('cascade'),
+    deletedWith([webhookEndpoints.tenant, webhookEndpoints.id], [table.tenant, table.endpoint]),
   ],
 );
 
@@ -101,9 +91,6 @@ export const webhookIncidents = sqliteTable(
   (table) => [
     primaryKey({ columns: [table.tenant, table.endpoint, table.identity] }),
     index('webhook_incidents_delivery').on(table.tenant, table.delivery),
-    foreignKey({
-      columns: [table.tenant, table.delivery],
-      foreignColumns: [webhookDeliveries.tenant, webhookDeliveries.id],
-    }).onDelete('cascade'),
+    deletedWith([webhookDeliveries.tenant, webhookDeliveries.id], [table.tenant, table.delivery]),
   ],
 );
