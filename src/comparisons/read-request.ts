@@ -29,7 +29,7 @@ export function readComparison(body: unknown): Request | InputErrors {
 }
 
 function readPlans(given: unknown): Request | InputErrors {
-  const body = withEchoedOptions(given);
+  const body = withEchoedOptions(given, 'first');
   const { lists, question: request } = questionErrors(body, ['kind', 'snapshot', ...SIDES], ['options']);
   for (const side of SIDES) {
     const errors = new ErrorList([side]);
@@ -58,10 +58,10 @@ function readSnapshots(body: unknown): Request | InputErrors {
   return { kind: 'snapshots', first, second };
 }
 
-/** A request without options means those that the first plan echoes, if it echoes any. */
-function withEchoedOptions(body: unknown): unknown {
+/** A request without options means those that its plan echoes, if it echoes any. @param plan the field with that plan */
+export function withEchoedOptions(body: unknown, plan: string): unknown {
   if (field(body, 'options') !== undefined) return body;
-  const echoed = Options.safeParse(field(field(body, 'first'), 'options'));
+  const echoed = Options.safeParse(field(field(body, plan), 'options'));
   return echoed.success ? { ...(body as object), options: echoed.data } : body;
 }
 

@@ -1,4 +1,5 @@
 import { and, eq, exists, isNull, not, type SQL, sql } from 'drizzle-orm';
+import type { Snapshot } from '../model/snapshot.ts';
 import { batchIf } from './batch-if.ts';
 import { from, newestFirst, type Page, selectPage } from './page.ts';
 import { inReach } from './reach.ts';
@@ -71,6 +72,14 @@ export async function deploymentText(
   const cached = sql`SELECT cached_plan FROM deployment_plans WHERE tenant = ${tenant} AND id = ${key} AND deployment = ${deployment}`;
   const [own, shared] = await readTexts({ db, tenant }, { deployment, key }, cachedPlanText(cached));
   return own ?? shared;
+}
+
+/** The text of a deployment's latest snapshot, parsed. It is empty if the deployment was deleted meanwhile. */
+export async function latestSnapshot(
+  store: TenantStore,
+  { deployment, snapshot }: KnownDeployment,
+): Promise<Snapshot> {
+  return JSON.parse((await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}');
 }
 
 export type NewSnapshot = Omit<StoredSnapshot, 'tenant' | 'deployment' | 'confirmedAt' | 'staleAt'>;

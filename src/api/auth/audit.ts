@@ -4,7 +4,7 @@ import { type AuditEntry, audit, listAudit } from '../../store/audit.ts';
 import { drawId } from '../../store/draw-id.ts';
 import type { Statement } from '../../store/tenant-store.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { listOf, PageQuery, pageHandler } from '../http/pages.ts';
 import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { storeOf } from './access.ts';
@@ -75,18 +75,12 @@ export function auditLog(app: OpenAPIHono<AppEnv>): void {
         }),
       },
     },
-    async (context) => {
-      const { page } = readPage(context, PageQuery);
-      const rows = await listAudit(storeOf(context), page);
-      return context.json(
-        toList(rows, page, ({ id, createdAt, actor, action, subject }) => ({
-          id,
-          createdAt: moment(createdAt),
-          actor,
-          action,
-          subject,
-        })),
-      );
-    },
+    pageHandler(listAudit, ({ id, createdAt, actor, action, subject }) => ({
+      id,
+      createdAt: moment(createdAt),
+      actor,
+      action,
+      subject,
+    })),
   );
 }

@@ -4,16 +4,9 @@ import { addKey, keyById, listKeys, revokeKey, rotateKey, type StoredKey } from 
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
-import { RequestProblem } from '../http/problem.ts';
-import {
-  type AppEnv,
-  BODY_PROBLEMS,
-  jsonBody,
-  jsonResponse,
-  operation,
-  pathId,
-} from '../openapi/operation.ts';
+import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
+import { noSuch } from '../http/problem.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation, pathId } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { SCOPES, storeOf } from './access.ts';
 import { writeAudited } from './audit.ts';
@@ -81,10 +74,7 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       query: PageQuery,
       responses: pageResponses(Key, 'KeyList', EXAMPLE),
     },
-    async (context) => {
-      const { page } = readPage(context, PageQuery);
-      return context.json(toList(await listKeys(storeOf(context), page), page, shown));
-    },
+    pageHandler(listKeys, shown),
   );
 
   operation(
@@ -97,7 +87,6 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: 'Create an API key',
       request: { body: jsonBody(KeyRequest, { name: EXAMPLE.name, scopes: EXAMPLE.scopes }) },
       responses: { 201: jsonResponse('The key.', NewKey, { ...EXAMPLE, key: EXAMPLE_SECRET }) },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const { name, scopes, deployments, expiresInDays } = readInput(
@@ -133,7 +122,6 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       responses: {
         200: jsonResponse('The key, with its new secret.', NewKey, { ...EXAMPLE, key: EXAMPLE_SECRET }),
       },
-      problems: ['not-found'],
     },
     async (context) => {
       const row = await named(context);
@@ -154,7 +142,6 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       description: 'The key stops working immediately, but stays listed.',
       request: { params: keyParams },
       responses: { 204: { description: 'Revoked.' } },
-      problems: ['not-found'],
     },
     async (context) => {
       const { id } = await named(context);
@@ -167,8 +154,7 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
 async function named(context: Context<AppEnv>): Promise<StoredKey> {
   const id = context.req.param('id') ?? '';
   const key = await keyById(storeOf(context), id);
-  if (!key || key.revokedAt !== null)
-    throw new RequestProblem('not-found', `There is no key ${id.slice(0, 100)}.`);
+  if (!key || key.revokedAt !== null) throw noSuch('key', id);
   return key;
 }
 

@@ -6,7 +6,7 @@ import { PlainName } from '../../model/values/names.ts';
 import { reachesJob, reachesPlan } from '../../store/reach.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
 import type { AppEnv } from '../context.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch, RequestProblem } from '../http/problem.ts';
 
 /** An empty list must not mean all deployments. `x-nullable` keeps a generated Java client from sending one when it is unset. */
 export const DeploymentLimit = z.array(PlainName).meta({ minItems: 1, maxItems: 1_000, 'x-nullable': true });
@@ -21,13 +21,12 @@ const FILTERED = /^\/v1\/(deployments$|jobs$|subscriptions|webhook-endpoints|ext
 export async function requireReach(context: Context<AppEnv>, store: TenantStore): Promise<void> {
   const route = routePath(context);
   const { name = '', id = '' } = context.req.param();
-  const missing = (kind: string) =>
-    new RequestProblem('not-found', `There is no ${kind} ${id.slice(0, 100)}.`);
+
   if (route.startsWith('/v1/deployments/:name')) requireDeployment(context, name);
   else if (route.startsWith('/v1/jobs/:id')) {
-    if (!(await reachesJob(store, id))) throw missing('job');
+    if (!(await reachesJob(store, id))) throw noSuch('job', id);
   } else if (route === '/v1/plans/:id') {
-    if (!(await reachesPlan(store, id))) throw missing('plan');
+    if (!(await reachesPlan(store, id))) throw noSuch('plan', id);
   } else if (!STATELESS.test(route) && !FILTERED.test(route))
     throw new RequestProblem('forbidden', 'This operation requires access to all deployments.');
 }

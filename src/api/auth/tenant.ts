@@ -19,11 +19,10 @@ export function tenant(app: OpenAPIHono<AppEnv>): void {
         "Permanently deletes all data and keys of the caller's tenant. The name in the URL confirms the request and must match `GET /v1/me`.",
       request: {
         params: z.object({
-          tenant: z.string().openapi({ param: { name: 'tenant', in: 'path' }, example: 'acme' }),
+          tenant: z.string().meta({ example: 'acme' }),
         }),
       },
       responses: { 204: { description: 'Deleted.' } },
-      problems: ['not-found'],
     },
     async (context) => {
       const store = storeOf(context);

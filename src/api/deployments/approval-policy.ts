@@ -6,7 +6,7 @@ import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 
@@ -44,7 +44,6 @@ export function approvalPolicy(app: OpenAPIHono<AppEnv>, service: Service): void
       summary: "Get a deployment's approval policy",
       request: { params: deploymentParams },
       responses: { 200: jsonResponse('The policy.', ApprovalPolicy, EXAMPLE) },
-      problems: ['not-found'],
     },
     async (context) => {
       const { approvalPolicy: json } = (await findDeployment(context)).deployment;
@@ -64,7 +63,6 @@ export function approvalPolicy(app: OpenAPIHono<AppEnv>, service: Service): void
         'Applies to every plan that becomes ready from now on, including those that alerts trigger. A plan needs a person if it has no moves, if a newer snapshot has arrived, or while another plan is being applied.',
       request: { params: deploymentParams, body: jsonBody(ApprovalPolicy, EXAMPLE) },
       responses: { 204: { description: 'Saved.' } },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const { deployment } = await findDeployment(context);

@@ -32,11 +32,9 @@ const readClaim = fieldsOf(ClaimRequest);
 const readEnd = fieldsOf(ClaimEnd);
 
 const claimParams = planParams.extend({
-  number: z.string().openapi({
-    param: { name: 'number', in: 'path' },
-    description: 'The claim number.',
-    example: String(EXAMPLE_CLAIMED.claim.number),
-  }),
+  number: z
+    .string()
+    .meta({ description: 'The claim number.', example: String(EXAMPLE_CLAIMED.claim.number) }),
 });
 const body = jsonBody(ClaimRequest, { seconds: 60, reason: 'Slot 2 of 5.' });
 

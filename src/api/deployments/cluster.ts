@@ -6,7 +6,7 @@ import { writeAudited } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 
@@ -32,7 +32,6 @@ export function clusterBinding(app: OpenAPIHono<AppEnv>, service: Service): void
       responses: {
         200: jsonResponse('The binding.', Binding, { clusterId: '5f0c9a52-7d1e-4b36-9c08-2e6f4a1b7d93' }),
       },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const { clusterId } = readInput(await readBody(context.req.raw), readBinding);

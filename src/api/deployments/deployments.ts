@@ -61,7 +61,6 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: 'Get a deployment',
       request: { params: deploymentParams },
       responses: { 200: jsonResponse('The deployment.', Deployment, EXAMPLE_DEPLOYMENT) },
-      problems: ['not-found'],
     },
     async (context) => context.json(deploymentShown(await findDeployment(context))),
   );
@@ -78,7 +77,6 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       description: 'Also deletes its options, snapshots, plans and jobs.',
       request: { params: deploymentParams },
       responses: { 204: { description: 'Deleted.' } },
-      problems: ['not-found'],
     },
     async (context) => {
       const { deployment } = await findDeployment(context);

@@ -6,7 +6,7 @@ import { monthlyAmount } from '../../planning/report/wording.ts';
 import { deploymentByName, type KnownDeployment, type StoredSnapshot } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
 import { DeploymentOverview, type StoredBill } from './overview.ts';
 
@@ -67,7 +67,7 @@ export const EXAMPLE_DEPLOYMENT = {
 };
 
 export const deploymentParams = z.object({
-  name: PlainName.meta({ param: { name: 'name', in: 'path' }, example: EXAMPLE_DEPLOYMENT.name }),
+  name: PlainName.meta({ example: EXAMPLE_DEPLOYMENT.name }),
 });
 
 export function snapshotShown(
@@ -118,6 +118,6 @@ export function nameOf(context: Context<AppEnv>): string {
 export async function findDeployment(context: Context<AppEnv>): Promise<KnownDeployment> {
   const name = nameOf(context);
   const found = await deploymentByName(storeOf(context), name);
-  if (!found) throw new RequestProblem('not-found', `There is no deployment ${name.slice(0, 100)}.`);
+  if (!found) throw noSuch('deployment', name);
   return found;
 }

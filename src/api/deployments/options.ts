@@ -7,12 +7,17 @@ import { readOptions } from '../../model/read-options.ts';
 import { readQuestion } from '../../model/read-question.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { audit } from '../../store/audit.ts';
-import { deploymentText, type StoredDeployment, setOptions } from '../../store/deployments.ts';
+import {
+  deploymentText,
+  latestSnapshot,
+  type StoredDeployment,
+  setOptions,
+} from '../../store/deployments.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 
@@ -31,7 +36,6 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       summary: "Get a deployment's options",
       request: { params: deploymentParams },
       responses: { 200: jsonResponse('The stored settings.', Options, EXAMPLE) },
-      problems: ['not-found'],
     },
     async (context) => {
       const { deployment } = await findDeployment(context);
@@ -50,13 +54,12 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       description: 'The options apply to all later plans of the deployment.',
       request: { params: deploymentParams, body: jsonBody(Options, EXAMPLE) },
       responses: { 204: { description: 'Saved.' } },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const store = storeOf(context);
       const { deployment, snapshot } = await findDeployment(context);
       const body = await readBody(context.req.raw);
-      const latest = JSON.parse((await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}');
+      const latest = await latestSnapshot(store, { deployment, snapshot });
       const { options } = readInput(body, (value) => readOptionsFor(latest, value));
       await store.db.batch(await saveOptions(context, service, deployment, options));
       return context.body(null, 204);

@@ -17,7 +17,7 @@ import {
 } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch, RequestProblem } from '../http/problem.ts';
 import { BestPlan, EXAMPLE_JOB_ID, progressExample } from '../jobs/format.ts';
 import type { AppEnv } from '../openapi/operation.ts';
 import { deploymentParams, EXAMPLE_SNAPSHOT, findDeployment } from './format.ts';
@@ -82,8 +82,7 @@ export const EXAMPLE_CLAIMED = {
 };
 
 export const planParams = deploymentParams.extend({
-  id: z.string().openapi({
-    param: { name: 'id', in: 'path' },
+  id: z.string().meta({
     description:
       'A plan ID, or `latest` for the newest computed plan. In claim URLs, `latest` is the plan with that claim.',
     example: EXAMPLE_PLANNING.id,
@@ -124,7 +123,7 @@ export async function findPlan(
   const id = context.req.param('id') ?? '';
   const number = context.req.param('number');
   const plan = await deploymentPlan(storeOf(context), known.deployment.id, id, number);
-  if (!plan) throw new RequestProblem('not-found', `There is no plan ${id.slice(0, 100)}.`);
+  if (!plan) throw noSuch('plan', id);
   return { ...known, plan };
 }
 
@@ -138,8 +137,11 @@ export async function storedPlan(
   const [snapshot, json] = await Promise.all(
     [planned?.digest ?? '', record.id].map((key) => deploymentText(store, deployment.id, key)),
   );
-  if (!snapshot || !json)
-    throw new RequestProblem('conflict', `The plan ${record.id} is ${record.state} and has no stored moves.`);
+  if (!snapshot || !json) throw withoutMoves(record);
   const plan: Plan = JSON.parse(json);
   return { request: { snapshot: JSON.parse(snapshot), options: plan.options }, plan };
+}
+
+export function withoutMoves({ id, state }: StoredDeploymentPlan): RequestProblem {
+  return new RequestProblem('conflict', `The plan ${id} is ${state} and has no stored moves.`);
 }

@@ -15,7 +15,6 @@ import { OptionChanges, readChanges, wakeJobs } from '../jobs/jobs.ts';
 import { example } from '../openapi/examples.ts';
 import {
   type AppEnv,
-  BODY_PROBLEMS,
   jsonContent,
   jsonResponse,
   madeId,
@@ -67,18 +66,15 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
         body: { required: false, content: jsonContent(OptionChanges, { options: { maxMoves: 5 } }) },
       },
       responses: {
-        200: {
-          description: 'With `Prefer: wait=…`: the job has ended.',
-          headers: { Location: textHeader('The plan.'), ...WAITED },
-          content: jsonContent(DeploymentPlan, EXAMPLE_PROPOSED),
-        },
-        202: {
-          description: 'The job was accepted.',
-          headers: { Location: textHeader('The plan.'), ...WAITED },
-          content: jsonContent(DeploymentPlan, EXAMPLE_PLANNING),
-        },
+        200: jsonResponse('With `Prefer: wait=…`: the job has ended.', DeploymentPlan, EXAMPLE_PROPOSED, {
+          Location: textHeader('The plan.'),
+          ...WAITED,
+        }),
+        202: jsonResponse('The job was accepted.', DeploymentPlan, EXAMPLE_PLANNING, {
+          Location: textHeader('The plan.'),
+          ...WAITED,
+        }),
       },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     (context) => postPlan(context, service),
   );
@@ -96,13 +92,13 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       query: PlanQuery,
       request: { params: deploymentParams, headers: PreferHeader },
       responses: {
-        200: {
-          description: 'Newest first.',
-          headers: WAITED,
-          content: jsonContent(listOf(DeploymentPlan, 'DeploymentPlanList'), { items: [EXAMPLE_PROPOSED] }),
-        },
+        200: jsonResponse(
+          'Newest first.',
+          listOf(DeploymentPlan, 'DeploymentPlanList'),
+          { items: [EXAMPLE_PROPOSED] },
+          WAITED,
+        ),
       },
-      problems: ['not-found'],
     },
     (context) => answerList(context, service, waits),
   );
@@ -123,7 +119,6 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
           plan: example.plan,
         }),
       },
-      problems: ['not-found'],
     },
     async (context) => {
       const { deployment, plan } = await findPlan(context);

@@ -4,7 +4,7 @@ import { changeDeployment } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 
@@ -34,7 +34,6 @@ export function reportedSaving(app: OpenAPIHono<AppEnv>, { now }: Service): void
         'For agents that plan by themselves. The overview and the totals use it for a day, where no plan gives a saving. The service does not check it.',
       request: { params: deploymentParams, body: jsonBody(ReportedSaving, EXAMPLE) },
       responses: { 200: jsonResponse('The saving.', ReportedSaving, EXAMPLE) },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const { currency, monthlySaving } = readInput(await readBody(context.req.raw), readSaving);

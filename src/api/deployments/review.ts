@@ -3,15 +3,13 @@ import { compareSnapshots } from '../../comparisons/compare-snapshots.ts';
 import { SnapshotComparison } from '../../comparisons/comparison.ts';
 import { MAX_VIOLATIONS } from '../../model/check/answer.ts';
 import { InputError } from '../../model/input-error.ts';
-import type { Plan } from '../../model/plan.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { Violation } from '../../model/violation.ts';
-import { deploymentText, snapshotById } from '../../store/deployments.ts';
+import { deploymentText } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
-import { RequestProblem } from '../http/problem.ts';
 import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import { EXAMPLE_SNAPSHOT } from './format.ts';
-import { findPlan, planParams } from './plan-format.ts';
+import { findPlan, planParams, storedPlan, withoutMoves } from './plan-format.ts';
 import { stillHolds } from './still-holds.ts';
 
 const PlanReview = z
@@ -77,21 +75,12 @@ export function planReview(app: OpenAPIHono<AppEnv>): void {
       problems: ['not-found', 'conflict'],
     },
     async (context) => {
-      const store = storeOf(context);
-      const { deployment, snapshot: latest, plan } = await findPlan(context);
-      const answered = await snapshotById(store, deployment.id, plan.snapshot);
-      const [found, before, after] = await Promise.all(
-        [plan.id, answered?.digest ?? '', latest.digest].map((key) =>
-          deploymentText(store, deployment.id, key),
-        ),
-      );
-      if (!found || !before || !after)
-        throw new RequestProblem('conflict', `The plan ${plan.id} is ${plan.state} and has no stored moves.`);
-      const [made, first, second]: [Plan, Snapshot, Snapshot] = [
-        JSON.parse(found),
-        JSON.parse(before),
-        JSON.parse(after),
-      ];
+      const found = await findPlan(context);
+      const { deployment, snapshot: latest, plan } = found;
+      const after = await deploymentText(storeOf(context), deployment.id, latest.digest);
+      const { request, plan: made } = await storedPlan(context, found);
+      if (!after) throw withoutMoves(plan);
+      const second: Snapshot = JSON.parse(after);
       const check = stillHolds(second, made);
       return context.json<z.infer<typeof PlanReview>>({
         snapshot: plan.snapshot,
@@ -99,7 +88,7 @@ export function planReview(app: OpenAPIHono<AppEnv>): void {
         ...('errors' in check
           ? { holds: false, violations: [], misfits: check.errors }
           : { holds: check.valid, violations: check.violations }),
-        changes: await compareSnapshots(first, second),
+        changes: await compareSnapshots(request.snapshot, second),
       });
     },
   );

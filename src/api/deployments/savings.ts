@@ -11,7 +11,7 @@ import {
   withBill,
 } from '../../planning/realized-saving.ts';
 import { appliedPlans } from '../../store/deployment-plans.ts';
-import { changeDeployment, deploymentText, type KnownDeployment } from '../../store/deployments.ts';
+import { changeDeployment, type KnownDeployment, latestSnapshot } from '../../store/deployments.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
@@ -91,7 +91,6 @@ export function savings(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>)
           ],
         }),
       },
-      problems: ['not-found'],
     },
     async (context) => {
       const { deployment } = await findDeployment(context);
@@ -117,16 +116,16 @@ export function savings(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>)
 /** Statements that add a new snapshot's bill to the history, which starts once a plan has been claimed. */
 export async function recordBill(
   store: TenantStore,
-  { deployment, snapshot }: KnownDeployment,
+  known: KnownDeployment,
   next: Snapshot,
   now: number,
 ): Promise<Statement[]> {
+  const { deployment } = known;
   if (deployment.claims === 0) return [];
-  const previous = async (): Promise<Snapshot> =>
-    JSON.parse((await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}');
+
   const history: BillHistory = deployment.bills
     ? JSON.parse(deployment.bills)
-    : startHistory(billOf(await previous()), now);
+    : startHistory(billOf(await latestSnapshot(store, known)), now);
   const bills = JSON.stringify(withBill(history, billOf(next), now));
   return [changeDeployment(store, deployment.id, { bills })];
 }

@@ -27,12 +27,12 @@ import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { matches } from '../http/etags.ts';
 import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch, RequestProblem } from '../http/problem.ts';
 import { example } from '../openapi/examples.ts';
 import {
   type AppEnv,
   BODY_PROBLEMS,
-  jsonContent,
+  jsonResponse,
   operation,
   pathId,
   textHeader,
@@ -60,12 +60,8 @@ const reader = requestReader({ strict: 'snapshots', isState: true, validate: rea
 
 const snapshotParams = deploymentParams.extend({ id: pathId(EXAMPLE_SNAPSHOT.id) });
 const ETAG = { ETag: textHeader('The digest of the snapshot, in quotes.') };
-const condition = (name: string, description: string) =>
-  z
-    .string()
-    .optional()
-    .openapi({ param: { name, in: 'header' }, description });
-const read = { tags: ['deployments'], scope: 'read' as const, problems: ['not-found' as const] };
+
+const read = { tags: ['deployments'], scope: 'read' as const };
 
 /** PUT and GET /v1/deployments/{name}/snapshot, and the history of it at …/snapshots. */
 export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service): void {
@@ -84,22 +80,19 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       request: {
         params: deploymentParams,
         headers: z.object({
-          'If-Match': condition('If-Match', 'Only if the latest snapshot has this ETag.'),
-          'If-None-Match': condition('If-None-Match', '`*`: only if there is no such deployment yet.'),
+          'If-Match': z.string().optional().describe('Only if the latest snapshot has this ETag.'),
+          'If-None-Match': z.string().optional().describe('`*`: only if there is no such deployment yet.'),
         }),
         body: requestBody(Snapshot, example.snapshot),
       },
       responses: {
-        200: {
-          description: 'The snapshot was stored or confirmed.',
-          headers: ETAG,
-          content: jsonContent(DeploymentSnapshot, EXAMPLE_SNAPSHOT),
-        },
-        201: {
-          description: 'The deployment was created.',
-          headers: ETAG,
-          content: jsonContent(DeploymentSnapshot, EXAMPLE_SNAPSHOT),
-        },
+        200: jsonResponse(
+          'The snapshot was stored or confirmed.',
+          DeploymentSnapshot,
+          EXAMPLE_SNAPSHOT,
+          ETAG,
+        ),
+        201: jsonResponse('The deployment was created.', DeploymentSnapshot, EXAMPLE_SNAPSHOT, ETAG),
       },
       problems: [...BODY_PROBLEMS, 'invalid-parameter', 'precondition-failed', 'conflict'],
     },
@@ -116,11 +109,7 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       summary: "Get a deployment's latest snapshot",
       request: { params: deploymentParams },
       responses: {
-        200: {
-          description: 'The snapshot in canonical form.',
-          headers: ETAG,
-          content: jsonContent(Snapshot, example.snapshot),
-        },
+        200: jsonResponse('The snapshot in canonical form.', Snapshot, example.snapshot, ETAG),
         304: { description: 'Not modified.' },
       },
     },
@@ -158,11 +147,12 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       summary: 'Get a deployment snapshot',
       request: { params: snapshotParams },
       responses: {
-        200: {
-          description: 'The snapshot in canonical form. It is immutable.',
-          headers: ETAG,
-          content: jsonContent(Snapshot, example.snapshot),
-        },
+        200: jsonResponse(
+          'The snapshot in canonical form. It is immutable.',
+          Snapshot,
+          example.snapshot,
+          ETAG,
+        ),
         304: { description: 'Not modified.' },
       },
     },
@@ -170,7 +160,7 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       const { deployment } = await findDeployment(context);
       const id = context.req.param('id') ?? '';
       const snapshot = await snapshotById(storeOf(context), deployment.id, id);
-      if (!snapshot) throw new RequestProblem('not-found', `There is no snapshot ${id.slice(0, 100)}.`);
+      if (!snapshot) throw noSuch('snapshot', id);
       return snapshotAnswer(context, snapshot);
     },
   );

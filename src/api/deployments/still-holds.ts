@@ -5,7 +5,7 @@ import { readQuestion } from '../../model/read-question.ts';
 import { refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
 import { rebind } from '../../planning/rebind.ts';
 import { listPlans } from '../../store/deployment-plans.ts';
-import { deploymentText, type KnownDeployment } from '../../store/deployments.ts';
+import { deploymentText, type KnownDeployment, latestSnapshot } from '../../store/deployments.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
 
 /** Older approvals lapse unchecked. Agents take the newest. */
@@ -50,9 +50,7 @@ export async function survivingApprovals(
   // After an expired claim, the change may be the run's own unfinished work.
   const approved = listed.filter(({ state }) => state === 'approved');
   if (approved.length === 0) return [];
-  const previous: Snapshot = JSON.parse(
-    (await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}',
-  );
+  const previous = await latestSnapshot(store, { deployment, snapshot });
   const surviving: string[] = [];
   for (const { id } of approved) {
     const json = await deploymentText(store, deployment.id, id);

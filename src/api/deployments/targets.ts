@@ -9,7 +9,7 @@ import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 import { observe } from './observe.ts';
@@ -44,7 +44,6 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       scope: 'read',
       summary: 'Get response time targets',
       responses: { 200: jsonResponse('The stored settings.', Targets, EXAMPLE_TARGETS) },
-      problems: ['not-found'],
     },
     async (context) => {
       const { deployment } = await findDeployment(context);
@@ -65,7 +64,6 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       summary: 'Set response time targets',
       request: { params: deploymentParams, body: jsonBody(Targets, EXAMPLE_TARGETS) },
       responses: { 204: { description: 'Saved.' } },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const store = storeOf(context);
@@ -98,7 +96,6 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
         'A missed target triggers a plan that follows the compliance rules. The plan still needs approval.',
       request: { params: deploymentParams, body: jsonBody(Observations, EXAMPLE_OBSERVATIONS) },
       responses: { 200: jsonResponse('The status of each target.', Judged, EXAMPLE_JUDGED) },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const { observations } = readInput(await readBody(context.req.raw), readObservations);
@@ -119,7 +116,6 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       summary: 'List plans triggered by missed targets',
       query: PageQuery,
       responses: pageResponses(Decision, 'DecisionList', EXAMPLE_DECISION),
-      problems: ['not-found'],
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);

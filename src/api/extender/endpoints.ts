@@ -17,16 +17,9 @@ import { requireDeployment } from '../auth/reach.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
-import { RequestProblem } from '../http/problem.ts';
-import {
-  type AppEnv,
-  BODY_PROBLEMS,
-  jsonBody,
-  jsonResponse,
-  operation,
-  pathId,
-} from '../openapi/operation.ts';
+import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
+import { noSuch } from '../http/problem.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation, pathId } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const ExtenderRequest = z
@@ -67,10 +60,7 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       query: PageQuery,
       responses: pageResponses(Extender, 'ExtenderEndpointList', EXAMPLE),
     },
-    async (context) => {
-      const { page } = readPage(context, PageQuery);
-      return context.json(toList(await listExtenders(storeOf(context), page), page, shown));
-    },
+    pageHandler(listExtenders, shown),
   );
 
   operation(
@@ -90,7 +80,6 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
           urlPrefix: `https://restow.example.com/v1/extender/ext_${'4d'.repeat(16)}`,
         }),
       },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const { deployment } = readInput(await readBody(context.req.raw), readRequest);
@@ -113,7 +102,6 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       scope: 'read',
       summary: 'Get an extender endpoint',
       responses: { 200: jsonResponse('The endpoint.', Extender, EXAMPLE) },
-      problems: ['not-found'],
     },
     async (context) => context.json(shown(await named(context))),
   );
@@ -128,7 +116,6 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       summary: 'Delete an extender endpoint',
       description: 'The URL keeps responding to requests of up to 512 KiB, but prefers no node.',
       responses: { 204: { description: 'Deleted.' } },
-      problems: ['not-found'],
     },
     async (context) => {
       const { id } = await named(context);
@@ -145,6 +132,6 @@ function shown({ id, deployment, createdAt }: Omit<StoredExtender, 'tenant'>): z
 async function named(context: Context<AppEnv>): Promise<StoredExtender> {
   const id = context.req.param('id') ?? '';
   const endpoint = await extenderById(storeOf(context), id);
-  if (!endpoint) throw new RequestProblem('not-found', `There is no extender endpoint ${id.slice(0, 100)}.`);
+  if (!endpoint) throw noSuch('extender endpoint', id);
   return endpoint;
 }

@@ -14,7 +14,7 @@ import { extenderByAddress } from '../../store/extender-endpoints.ts';
 import { MAX_BODY_BYTES, parseForeign, readBytes } from '../http/body.ts';
 import { faultOf } from '../http/observe.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, jsonBody, jsonContent, operation, textHeader } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation, textHeader } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { FOLLOWED, type Followed, followEndpoint } from './follow.ts';
 
@@ -67,8 +67,7 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
     scope: null,
     request: {
       params: z.object({
-        endpointId: z.string().openapi({
-          param: { name: 'endpointId', in: 'path' },
+        endpointId: z.string().meta({
           description: 'The ID in the `urlPrefix` of the extender endpoint.',
           example: `ext_${'4d'.repeat(16)}`,
         }),
@@ -90,11 +89,12 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
       description:
         'Called by kube-scheduler. Returns the planned node if it was offered. Otherwise, or on any failure, returns all offered nodes.',
       responses: {
-        200: {
-          description: 'The remaining nodes.',
+        200: jsonResponse(
+          'The remaining nodes.',
+          Filtered,
+          filtered(readExtenderArgs(EXAMPLE_ARGS), 'n2'),
           headers,
-          content: jsonContent(Filtered, filtered(readExtenderArgs(EXAMPLE_ARGS), 'n2')),
-        },
+        ),
       },
     },
     async (context) => {
@@ -114,11 +114,12 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
       description:
         'Called by kube-scheduler. Scores the planned node 10 and all others 0. If `filter` would return all nodes, all score 0.',
       responses: {
-        200: {
-          description: 'Every node that was sent, with its score.',
+        200: jsonResponse(
+          'Every node that was sent, with its score.',
+          z.array(Priority),
+          prioritized(readExtenderArgs(EXAMPLE_ARGS), 'n2'),
           headers,
-          content: jsonContent(z.array(Priority), prioritized(readExtenderArgs(EXAMPLE_ARGS), 'n2')),
-        },
+        ),
       },
     },
     async (context) => {

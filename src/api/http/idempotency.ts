@@ -22,11 +22,9 @@ export const IdempotencyHeader = z.object({
     .min(1)
     .max(255)
     .optional()
-    .openapi({
-      param: { name: 'Idempotency-Key', in: 'header' },
-      description:
-        'A unique value per request. Repeating the request with the same key, URL and body within a day returns the original resource.',
-    }),
+    .describe(
+      'A unique value per request. Repeating the request with the same key, URL and body within a day returns the original resource.',
+    ),
 });
 
 export const IDEMPOTENCY_PROBLEMS = ['idempotency-key-in-use', 'idempotency-key-reused', 'conflict'] as const;

@@ -1,6 +1,8 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import type { Page, Position } from '../../store/page.ts';
+import type { TenantStore } from '../../store/tenant-store.ts';
+import { storeOf } from '../auth/access.ts';
 import { type AppEnv, jsonResponse, readQuery } from '../openapi/operation.ts';
 
 /** Cursor pagination, newest first: `?limit=50`, then `&cursor=` with the previous page's `next`. */
@@ -15,15 +17,12 @@ export const PageQuery = z.strictObject({
     .string()
     .regex(/^([1-9]\d?|100)$/, 'not a whole number from 1 to 100')
     .optional()
-    .openapi({ param: { name: 'limit', in: 'query' }, description: 'Page size, from 1 to 100. Default 50.' }),
+    .describe('Page size, from 1 to 100. Default 50.'),
   cursor: z
     .string()
     .regex(CURSOR, 'not a `next` cursor from a previous page')
     .optional()
-    .openapi({
-      param: { name: 'cursor', in: 'query' },
-      description: 'The `next` value of the previous page.',
-    }),
+    .describe('The `next` value of the previous page.'),
 });
 
 /** The schema of one page. */
@@ -63,4 +62,15 @@ export function toList<Row extends Position, Item>(
 function decode(cursor: string): Position {
   const [, createdAt, id = ''] = CURSOR.exec(cursor) ?? [];
   return { createdAt: Number(createdAt), id };
+}
+
+/** The handler of a list without filters. */
+export function pageHandler<Row extends Position>(
+  list: (store: TenantStore, page: Page) => Promise<readonly Row[]>,
+  show: (row: Row) => object,
+): (context: Context<AppEnv>) => Promise<Response> {
+  return async (context) => {
+    const { page } = readPage(context, PageQuery);
+    return context.json(toList(await list(storeOf(context), page), page, show));
+  };
 }

@@ -6,30 +6,6 @@ import { InputError, type InputErrors } from '../../model/input-error.ts';
  * description on /docs/problems.
  */
 
-export const PROBLEM_CODES = [
-  'malformed-json',
-  'unknown-parameter',
-  'invalid-parameter',
-  'unauthorized',
-  'forbidden',
-  'untrusted-delivery',
-  'not-found',
-  'method-not-allowed',
-  'body-too-large',
-  'unsupported-media-type',
-  'invalid-input',
-  'idempotency-key-in-use',
-  'idempotency-key-reused',
-  'conflict',
-  'precondition-failed',
-  'rate-limited',
-  'internal-error',
-  'database-unavailable',
-  'delivery-postponed',
-  'issuer-unavailable',
-] as const;
-export type ProblemCode = (typeof PROBLEM_CODES)[number];
-
 /** The fields that all problems of one type share. `about` is its documentation. */
 interface ProblemKind {
   status: 400 | 401 | 403 | 404 | 405 | 409 | 412 | 413 | 415 | 422 | 429 | 500 | 503;
@@ -39,161 +15,144 @@ interface ProblemKind {
   example: string;
 }
 
+const KINDS = {
+  'malformed-json': {
+    status: 400,
+    title: 'Malformed JSON',
+    about:
+      'The body has a syntax error, invalid UTF-8, a duplicate key, an inexact number or too much nesting. `errors` gives the position.',
+    example: 'line 2, column 16: expected a value, found "]"',
+  },
+  'unknown-parameter': {
+    status: 400,
+    title: 'Unknown query parameter',
+    about: 'The operation does not accept this query parameter. Plan options belong in the body.',
+    example: 'This operation takes no query parameters, but received "strategy".',
+  },
+  'invalid-parameter': {
+    status: 400,
+    title: 'Invalid parameter',
+    about: 'A parameter has an invalid value.',
+    example: 'limit: "0" is not a whole number from 1 to 100',
+  },
+  unauthorized: {
+    status: 401,
+    title: 'Authentication required',
+    about:
+      'Send an API key as `Authorization: Bearer rsk_…`, or the token of a trusted issuer. Missing, unknown, expired and revoked keys get the same response.',
+    example: 'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…',
+  },
+  forbidden: {
+    status: 403,
+    title: 'Permission denied',
+    about:
+      'The key lacks the required scope or deployment. `GET /v1/me` lists its scopes and deployments. A token needs a matching rule. In local mode, requests from other hosts and sites are denied.',
+    example: 'This operation requires the scope plan.',
+  },
+  'untrusted-delivery': {
+    status: 401,
+    title: 'Webhook authentication failed',
+    about:
+      "The endpoint's secret, or the source's signature or token, is missing or wrong. `detail` says which.",
+    example: 'The delivery was rejected: the secret is missing or wrong.',
+  },
+  'not-found': {
+    status: 404,
+    title: 'Not found',
+    about: 'The resource does not exist.',
+    example: 'There is no plan pln_0.',
+  },
+  'method-not-allowed': {
+    status: 405,
+    title: 'Method not allowed',
+    about: 'The `Allow` header lists the methods that this URL supports.',
+    example: 'DELETE is not allowed on /v1/plans.',
+  },
+  'body-too-large': {
+    status: 413,
+    title: 'The request body is too large',
+    about:
+      'The request exceeds a size limit: 8 MiB after decompression for most operations. `detail` gives the limit and an alternative.',
+    example: 'The request body exceeds 8388608 bytes.',
+  },
+  'unsupported-media-type': {
+    status: 415,
+    title: 'Unsupported media type',
+    about:
+      'Send the body as `Content-Type: application/json` in UTF-8, uncompressed or with `Content-Encoding: gzip`.',
+    example: 'The Content-Type of the request must be application/json. Received text/plain.',
+  },
+  'invalid-input': {
+    status: 422,
+    title: 'The request body is not valid',
+    about:
+      'The body failed validation. `errors` lists the first 100 errors, each with a JSON pointer and a stable code. `total` counts all errors.',
+    example: '2 errors in the request body; the first: /snapshot/nodes/0: "name" is missing',
+  },
+  'idempotency-key-in-use': {
+    status: 409,
+    title: 'Idempotency key in use',
+    about: 'The original request is still running. Retry after `Retry-After` seconds.',
+    example: 'The first request with this Idempotency-Key is still in progress.',
+  },
+  'idempotency-key-reused': {
+    status: 422,
+    title: 'Idempotency key reused',
+    about: 'This `Idempotency-Key` was already used with a different body. Use a new key for a new request.',
+    example: 'This Idempotency-Key was already used with a different body.',
+  },
+  conflict: {
+    status: 409,
+    title: 'State conflict',
+    about: 'The current state of the resource does not allow this request.',
+    example: 'The plan dpl_0 is rejected: only a proposed or lapsed one can be approved.',
+  },
+  'precondition-failed': {
+    status: 412,
+    title: 'Precondition failed',
+    about: 'The `If-Match` or `If-None-Match` condition is false. Fetch the resource again.',
+    example: 'If-Match does not match the latest snapshot.',
+  },
+  'rate-limited': {
+    status: 429,
+    title: 'Too many requests',
+    about:
+      'The key exceeded its rate limit. Retry after `Retry-After` seconds. The `RateLimit` header shows the remaining quota.',
+    example: 'The key key_0 has exceeded its rate limit.',
+  },
+  'internal-error': {
+    status: 500,
+    title: 'Internal error',
+    about: 'The service failed unexpectedly. `instance` identifies the request in its logs.',
+    example: 'An internal error occurred. Include the instance value when you report it.',
+  },
+  'database-unavailable': {
+    status: 503,
+    title: 'The database is unavailable',
+    about: 'A database call failed. Writes are atomic. Retry after `Retry-After` seconds.',
+    example: 'The database is temporarily unavailable.',
+  },
+  'delivery-postponed': {
+    status: 503,
+    title: 'Delivery postponed',
+    about:
+      'There are too many deliveries, or the sender cannot be verified at the moment. Nothing was stored. Retry after `Retry-After` seconds.',
+    example: 'This endpoint has had too many deliveries.',
+  },
+  'issuer-unavailable': {
+    status: 503,
+    title: 'The issuer is unavailable',
+    about:
+      "The token's issuer cannot be reached, so the token cannot be verified. Retry after `Retry-After` seconds.",
+    example: 'The issuer company gave no usable answer: fetch failed.',
+  },
+} satisfies Record<string, ProblemKind>;
+
+export type ProblemCode = keyof typeof KINDS;
+export const PROBLEM_CODES = Object.keys(KINDS) as readonly ProblemCode[];
+
 export function problemKind(code: ProblemCode): ProblemKind {
-  switch (code) {
-    case 'malformed-json':
-      return {
-        status: 400,
-        title: 'Malformed JSON',
-        about:
-          'The body has a syntax error, invalid UTF-8, a duplicate key, an inexact number or too much nesting. `errors` gives the position.',
-        example: 'line 2, column 16: expected a value, found "]"',
-      };
-    case 'unknown-parameter':
-      return {
-        status: 400,
-        title: 'Unknown query parameter',
-        about: 'The operation does not accept this query parameter. Plan options belong in the body.',
-        example: 'This operation takes no query parameters, but received "strategy".',
-      };
-    case 'invalid-parameter':
-      return {
-        status: 400,
-        title: 'Invalid parameter',
-        about: 'A parameter has an invalid value.',
-        example: 'limit: "0" is not a whole number from 1 to 100',
-      };
-    case 'unauthorized':
-      return {
-        status: 401,
-        title: 'Authentication required',
-        about:
-          'Send an API key as `Authorization: Bearer rsk_…`, or the token of a trusted issuer. Missing, unknown, expired and revoked keys get the same response.',
-        example:
-          'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…',
-      };
-    case 'forbidden':
-      return {
-        status: 403,
-        title: 'Permission denied',
-        about:
-          'The key lacks the required scope or deployment. `GET /v1/me` lists its scopes and deployments. A token needs a matching rule. In local mode, requests from other hosts and sites are denied.',
-        example: 'This operation requires the scope plan.',
-      };
-    case 'untrusted-delivery':
-      return {
-        status: 401,
-        title: 'Webhook authentication failed',
-        about:
-          "The endpoint's secret, or the source's signature or token, is missing or wrong. `detail` says which.",
-        example: 'The delivery was rejected: the secret is missing or wrong.',
-      };
-    case 'not-found':
-      return {
-        status: 404,
-        title: 'Not found',
-        about: 'The resource does not exist.',
-        example: 'There is no plan pln_0.',
-      };
-    case 'method-not-allowed':
-      return {
-        status: 405,
-        title: 'Method not allowed',
-        about: 'The `Allow` header lists the methods that this URL supports.',
-        example: 'DELETE is not allowed on /v1/plans.',
-      };
-    case 'body-too-large':
-      return {
-        status: 413,
-        title: 'The request body is too large',
-        about:
-          'The request exceeds a size limit: 8 MiB after decompression for most operations. `detail` gives the limit and an alternative.',
-        example: 'The request body exceeds 8388608 bytes.',
-      };
-    case 'unsupported-media-type':
-      return {
-        status: 415,
-        title: 'Unsupported media type',
-        about:
-          'Send the body as `Content-Type: application/json` in UTF-8, uncompressed or with `Content-Encoding: gzip`.',
-        example: 'The Content-Type of the request must be application/json. Received text/plain.',
-      };
-    case 'invalid-input':
-      return {
-        status: 422,
-        title: 'The request body is not valid',
-        about:
-          'The body failed validation. `errors` lists the first 100 errors, each with a JSON pointer and a stable code. `total` counts all errors.',
-        example: '2 errors in the request body; the first: /snapshot/nodes/0: "name" is missing',
-      };
-    case 'idempotency-key-in-use':
-      return {
-        status: 409,
-        title: 'Idempotency key in use',
-        about: 'The original request is still running. Retry after `Retry-After` seconds.',
-        example: 'The first request with this Idempotency-Key is still in progress.',
-      };
-    case 'idempotency-key-reused':
-      return {
-        status: 422,
-        title: 'Idempotency key reused',
-        about:
-          'This `Idempotency-Key` was already used with a different body. Use a new key for a new request.',
-        example: 'This Idempotency-Key was already used with a different body.',
-      };
-    case 'conflict':
-      return {
-        status: 409,
-        title: 'State conflict',
-        about: 'The current state of the resource does not allow this request.',
-        example: 'The plan dpl_0 is rejected: only a proposed or lapsed one can be approved.',
-      };
-    case 'precondition-failed':
-      return {
-        status: 412,
-        title: 'Precondition failed',
-        about: 'The `If-Match` or `If-None-Match` condition is false. Fetch the resource again.',
-        example: 'If-Match does not match the latest snapshot.',
-      };
-    case 'rate-limited':
-      return {
-        status: 429,
-        title: 'Too many requests',
-        about:
-          'The key exceeded its rate limit. Retry after `Retry-After` seconds. The `RateLimit` header shows the remaining quota.',
-        example: 'The key key_0 has exceeded its rate limit.',
-      };
-    case 'internal-error':
-      return {
-        status: 500,
-        title: 'Internal error',
-        about: 'The service failed unexpectedly. `instance` identifies the request in its logs.',
-        example: 'An internal error occurred. Include the instance value when you report it.',
-      };
-    case 'database-unavailable':
-      return {
-        status: 503,
-        title: 'The database is unavailable',
-        about: 'A database call failed. Writes are atomic. Retry after `Retry-After` seconds.',
-        example: 'The database is temporarily unavailable.',
-      };
-    case 'issuer-unavailable':
-      return {
-        status: 503,
-        title: 'The issuer is unavailable',
-        about:
-          "The token's issuer cannot be reached, so the token cannot be verified. Retry after `Retry-After` seconds.",
-        example: 'The issuer company gave no usable answer: fetch failed.',
-      };
-    case 'delivery-postponed':
-      return {
-        status: 503,
-        title: 'Delivery postponed',
-        about:
-          'There are too many deliveries, or the sender cannot be verified at the moment. Nothing was stored. Retry after `Retry-After` seconds.',
-        example: 'This endpoint has had too many deliveries.',
-      };
-  }
+  return KINDS[code];
 }
 
 export const PROBLEM_MEDIA_TYPE = 'application/problem+json';
@@ -239,6 +198,11 @@ export class RequestProblem extends Error {
     this.headers = more.headers ?? {};
     this.refusal = more.refusal;
   }
+}
+
+/** The problem of an ID or name that nothing has. */
+export function noSuch(kind: string, id: string): RequestProblem {
+  return new RequestProblem('not-found', `There is no ${kind} ${id.slice(0, 100)}.`);
 }
 
 /** The body of a problem. Errors of the input are listed when there are any. */

@@ -6,14 +6,10 @@ import type { TenantStore } from '../../store/tenant-store.ts';
 const MAX_WAIT_SECONDS = 50;
 
 export const PreferHeader = z.object({
-  Prefer: z
-    .string()
-    .optional()
-    .openapi({
-      param: { name: 'Prefer', in: 'header' },
-      description: '`wait=10` (RFC 7240) waits up to 10 seconds for a result. The maximum is 50.',
-      example: 'wait=10',
-    }),
+  Prefer: z.string().optional().meta({
+    description: '`wait=10` (RFC 7240) waits up to 10 seconds for a result. The maximum is 50.',
+    example: 'wait=10',
+  }),
 });
 
 /** The granted seconds of `Prefer: wait=…` (RFC 7240 §4.3). Undefined without that preference. */

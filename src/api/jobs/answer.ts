@@ -4,7 +4,7 @@ import type { PlanRequest } from '../../model/read-question.ts';
 import { withScores } from '../../model/score-places.ts';
 import { jobById, jobText, type StoredJob } from '../../store/jobs.ts';
 import { storeOf } from '../auth/access.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch, type RequestProblem } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
 import { pathId } from '../openapi/operation.ts';
 import { EXAMPLE_JOB_ID, metadataOf } from './format.ts';
@@ -36,5 +36,5 @@ export async function findJob(context: Context<AppEnv>): Promise<StoredJob> {
 }
 
 export function notFound(context: Context<AppEnv>): RequestProblem {
-  return new RequestProblem('not-found', `There is no job ${idOf(context).slice(0, 100)}.`);
+  return noSuch('job', idOf(context));
 }

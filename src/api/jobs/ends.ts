@@ -11,7 +11,7 @@ import { endedExample, Job } from './format.ts';
 
 /** POST /v1/jobs/{id}/stop and DELETE /v1/jobs/{id}. */
 export function jobEnds(app: OpenAPIHono<AppEnv>, service: Service): void {
-  const common = { tags: ['jobs'], scope: 'plan' as const, problems: ['not-found' as const] };
+  const common = { tags: ['jobs'], scope: 'plan' as const };
   operation(
     app,
     {

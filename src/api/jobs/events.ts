@@ -52,13 +52,7 @@ export function jobEvents(app: OpenAPIHono<AppEnv>, service: Service): void {
       request: {
         params: jobParams,
         headers: z.object({
-          'Last-Event-ID': z
-            .string()
-            .optional()
-            .openapi({
-              param: { name: 'Last-Event-ID', in: 'header' },
-              description: 'ID of the last event received.',
-            }),
+          'Last-Event-ID': z.string().optional().describe('ID of the last event received.'),
         }),
       },
       responses: {
@@ -73,7 +67,6 @@ export function jobEvents(app: OpenAPIHono<AppEnv>, service: Service): void {
         },
         204: { description: 'The client has already received the last event.' },
       },
-      problems: ['not-found'],
     },
     async (context) => {
       const job = await findJob(context);
@@ -107,7 +100,6 @@ export function jobEvents(app: OpenAPIHono<AppEnv>, service: Service): void {
           expiresAt: '2026-12-01T08:01:00.000Z',
         }),
       },
-      problems: ['not-found'],
     },
     async (context) => {
       const { id } = await findJob(context);

@@ -15,8 +15,8 @@ import { PreferHeader, preferredWait, waitForEnd } from '../http/wait.ts';
 import { example } from '../openapi/examples.ts';
 import {
   type AppEnv,
-  BODY_PROBLEMS,
   jsonContent,
+  jsonResponse,
   madeId,
   operation,
   textHeader,
@@ -35,23 +35,20 @@ export const OptionChanges = z.strictObject({ options: Options.optional() }).met
 });
 
 const accepted = {
-  200: {
-    description: 'With `Prefer: wait=…`: the job has ended.',
-    headers: {
+  200: jsonResponse(
+    'With `Prefer: wait=…`: the job has ended.',
+    Job,
+    { ...endedExample, plan: example.plan },
+    {
       Location: textHeader('The job.'),
       'Preference-Applied': textHeader('The maximum wait that was applied, in seconds.'),
     },
-    content: jsonContent(Job, { ...endedExample, plan: example.plan }),
-  },
-  202: {
-    description: 'The job was accepted and will survive restarts.',
-    headers: {
-      Location: textHeader('The job.'),
-      'Retry-After': textHeader('Seconds to wait before polling.'),
-      'Preference-Applied': textHeader('The maximum wait that was applied, in seconds.'),
-    },
-    content: jsonContent(Job, queuedExample),
-  },
+  ),
+  202: jsonResponse('The job was accepted and will survive restarts.', Job, queuedExample, {
+    Location: textHeader('The job.'),
+    'Retry-After': textHeader('Seconds to wait before polling.'),
+    'Preference-Applied': textHeader('The maximum wait that was applied, in seconds.'),
+  }),
 };
 const reader = requestReader({ own: { ...WITH_SCORES, ...JOB_FIELDS }, strict: 'all' });
 const jobPath = (id: string) => `/v1/jobs/job_${id}`;
@@ -80,7 +77,6 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
         body: requestBody(PlanRequestSchema, { snapshot: example.snapshot }),
       },
       responses: accepted,
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const { request, own } = await reader.read(context, service);
@@ -112,7 +108,6 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
         },
       },
       responses: accepted,
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const { id, deployment, name, labels } = await findJob(context);

@@ -13,21 +13,14 @@ import { wakeJobs } from './jobs.ts';
 
 const JobQuery = PageQuery.extend({
   state: JobState.optional().openapi({ param: { name: 'state', in: 'query' } }),
-  deployment: z
-    .string()
-    .max(253)
-    .optional()
-    .openapi({ param: { name: 'deployment', in: 'query' }, description: 'Name of a deployment.' }),
-  name: JobName.optional().openapi({ param: { name: 'name', in: 'query' }, description: 'Name of a job.' }),
+  deployment: z.string().max(253).optional().describe('Name of a deployment.'),
+  name: JobName.optional().describe('Name of a job.'),
   labels: z
     .string()
     .max(2_000)
     .regex(/^[\w./-]+=[\w.-]*(,[\w./-]+=[\w.-]*){0,31}$/, 'not a list such as team=shop,env=prod')
     .optional()
-    .openapi({
-      param: { name: 'labels', in: 'query' },
-      description: 'Labels that a job must all have: `team=shop,env=prod`.',
-    }),
+    .describe('Labels that a job must all have: `team=shop,env=prod`.'),
 });
 
 /** GET /v1/jobs, a job with or without its plan, and a job's request. */
@@ -64,7 +57,6 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: 'Get a job',
       request: { params: jobParams },
       responses: { 200: jsonResponse('The job.', Job, { ...endedExample, plan: example.plan }) },
-      problems: ['not-found'],
     },
     async (context) => {
       const job = await findJob(context);
@@ -83,7 +75,6 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       description: 'Omits the plan. Use this for polling.',
       request: { params: jobParams },
       responses: { 200: jsonResponse('The job.', JobMetadata, endedExample) },
-      problems: ['not-found'],
     },
     async (context) => {
       const job = await findJob(context);
@@ -103,7 +94,6 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       responses: {
         200: jsonResponse('The plan request.', PlanRequest, { snapshot: example.snapshot, options: {} }),
       },
-      problems: ['not-found'],
     },
     async (context) => {
       const input = await jobText(storeOf(context), idOf(context), 'input');

@@ -1,6 +1,6 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import { CallGraph } from './call-graph-format.ts';
 import { CallGraphRequest, readCallGraphRequest } from './call-graph-request.ts';
 
@@ -50,7 +50,6 @@ export function callGraphs(app: OpenAPIHono<AppEnv>): void {
         'Computes the traffic between workloads from Prometheus responses. Copy `calls` into a snapshot. Nothing is stored.',
       request: { body: jsonBody(CallGraphRequest, EXAMPLE) },
       responses: { 200: jsonResponse('The graph.', CallGraph, readCallGraphRequest(EXAMPLE)) },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const body = await readBody(context.req.raw);

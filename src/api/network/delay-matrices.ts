@@ -3,7 +3,7 @@ import { kindOf, show } from '../../model/input/error-list.ts';
 import { field } from '../../model/input/readable.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import { GeneratedDelays, GeneratedDelaysRequest, readGeneratedDelays } from './generated-delays.ts';
 import { MeasuredDelays, MeasuredDelaysRequest, readMeasuredDelays } from './measured-delays.ts';
 
@@ -28,7 +28,6 @@ export function delayMatrices(app: OpenAPIHono<AppEnv>): void {
         'Generated latencies are seeded, so equal requests return identical output. Measured latencies are medians between nodes, zones or regions. Each `latency` can be copied into a snapshot unchanged.',
       request: { body: jsonBody(DelayMatricesRequest, EXAMPLE) },
       responses: { 200: jsonResponse('The latencies.', DelayMatrices, readDelayRequest(EXAMPLE)) },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const body = await readBody(context.req.raw);

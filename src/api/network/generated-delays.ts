@@ -2,7 +2,6 @@ import { z } from '@hono/zod-openapi';
 import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { eachDuplicate } from '../../model/input/duplicates.ts';
 import { ErrorList, show } from '../../model/input/error-list.ts';
-import { structureOf } from '../../model/input/structure.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { Bandwidth } from '../../model/network/bandwidth.ts';
 import { Latency } from '../../model/snapshot.ts';
@@ -10,6 +9,7 @@ import { counted } from '../../model/values/counted.ts';
 import { NodeName } from '../../model/values/names.ts';
 import { drawScenario } from '../../network/scenario.ts';
 import { random } from '../../workloads/random.ts';
+import { fieldsOf } from '../http/fields.ts';
 
 /** The limit on pairs over all phases, so that they fit into a request body with a snapshot. */
 const MOST_PAIRS = 100_000;
@@ -99,14 +99,12 @@ export const GeneratedDelays = z
   .meta({ id: 'GeneratedDelays' });
 export type GeneratedDelays = z.infer<typeof GeneratedDelays>;
 
-const checkGenerated = structureOf(GeneratedDelaysRequest, new Map());
+const readFields = fieldsOf(GeneratedDelaysRequest);
 
 /** The requested matrices, or all input errors. */
 export function readGeneratedDelays(body: unknown): GeneratedDelays | InputErrors {
-  const structure = new ErrorList();
-  checkGenerated(body, [], structure);
-  if (structure.total > 0) return inDocumentOrder(body, '', [structure]);
-  const request = body as GeneratedDelaysRequest;
+  const request = readFields(body);
+  if ('errors' in request) return request;
   const sense = new ErrorList();
   senseErrors(request, sense);
   if (sense.total > 0) return inDocumentOrder(body, '', [sense]);

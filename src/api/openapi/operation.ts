@@ -30,7 +30,7 @@ export interface Operation extends Omit<RouteConfig, 'responses' | 'request'> {
   query?: z.ZodObject;
   /** The successful responses. */
   responses: RouteConfig['responses'];
-  /** The operation's own problems, beside the common ones. */
+  /** The operation's own problems, beside the common ones. Default: those of its body, and `not-found` if its path has parameters. */
   problems?: readonly ProblemCode[];
   /** The path of the created resource, given its ID without dashes. Setting it enables `Idempotency-Key`. */
   made?: (id: string, context: Context<AppEnv>) => string;
@@ -47,7 +47,7 @@ const KEY_PROBLEMS = ['unauthorized', 'forbidden', 'rate-limited', 'database-una
  */
 export function operation(
   app: OpenAPIHono<AppEnv>,
-  { scope, ticket, query, problems = [], responses, request, made, digest, ...route }: Operation,
+  { scope, ticket, query, problems, responses, request, made, digest, ...route }: Operation,
   handler: (context: Context<AppEnv>) => Response | Promise<Response>,
 ): void {
   const isOurs = route.path.startsWith('/v1/');
@@ -58,7 +58,10 @@ export function operation(
     ...(scope ? KEY_PROBLEMS : []),
     ...(made ? IDEMPOTENCY_PROBLEMS : []),
     ...(isUntagged ? ['precondition-failed' as const] : []),
-    ...problems,
+    ...(problems ?? [
+      ...(request?.body ? BODY_PROBLEMS : []),
+      ...(request?.params ? ['not-found' as const] : []),
+    ]),
     'internal-error',
   ]);
   app.openAPIRegistry.registerPath({
@@ -144,8 +147,13 @@ export function jsonContent(schema: z.ZodType, example: unknown) {
   return { 'application/json': { schema, example } };
 }
 
-export function jsonResponse(description: string, schema: z.ZodType, example: unknown) {
-  return { description, content: jsonContent(schema, example) };
+export function jsonResponse(
+  description: string,
+  schema: z.ZodType,
+  example: unknown,
+  headers?: Record<string, ReturnType<typeof textHeader>>,
+) {
+  return { description, ...(headers && { headers }), content: jsonContent(schema, example) };
 }
 
 /** A required request body. */
@@ -155,7 +163,7 @@ export function jsonBody(schema: z.ZodType, example: unknown) {
 
 /** The parameter `{id}` of a path. */
 export function pathId(example: string) {
-  return z.string().openapi({ param: { name: 'id', in: 'path' }, example });
+  return z.string().meta({ example });
 }
 
 /** Problems that only the body of a request can have. */

@@ -13,9 +13,11 @@ import { type AppEnv, textHeader } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { whileSolving } from './solving.ts';
 
+export const CACHE_STATES = ['hit', 'miss', 'bypass', 'unavailable'];
+
 export const CACHE_HEADER = textHeader(
   '`hit`: read from the cache. `miss`: computed and cached. `bypass`: not cached, because the checker rejected a candidate, the engine failed or the plan is too large. `unavailable`: the cache failed.',
-  ['hit', 'miss', 'bypass', 'unavailable'],
+  CACHE_STATES,
 );
 
 export interface Answer {

@@ -1,5 +1,5 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
-import { isRecord } from '../../input/record.ts';
+import { withEchoedOptions } from '../../comparisons/read-request.ts';
 import { snapshotDigest } from '../../model/canonical.ts';
 import { MAX_VIOLATIONS } from '../../model/check/answer.ts';
 import { Options } from '../../model/options.ts';
@@ -10,7 +10,7 @@ import { Violation } from '../../model/violation.ts';
 import { checkWithWarnings } from '../../reasons/check-warnings.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const CheckRequest = z
@@ -85,20 +85,14 @@ export function checks(app: OpenAPIHono<AppEnv>, { maxBodyBytes }: Pick<Service,
         'The checker shares no code with the solvers. An invalid plan returns 200 with `valid: false`.',
       request: { body: jsonBody(CheckRequest, { snapshot: example.snapshot, plan: example.moves }) },
       responses: { 200: jsonResponse('The result of the check.', Check, example.check) },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const body = await readBody(context.req.raw, maxBodyBytes);
-      const { snapshot, options, plan } = readInput(body, (value) => readCheck(withEchoedOptions(value)));
+      const { snapshot, options, plan } = readInput(body, (value) =>
+        readCheck(withEchoedOptions(value, 'plan')),
+      );
       const answer = checkWithWarnings(snapshot, options, plan, await snapshotDigest(snapshot, options));
       return context.json<z.infer<typeof Check>>(answer);
     },
   );
-}
-
-/** A request without options uses those that its plan echoes. */
-function withEchoedOptions(body: unknown): unknown {
-  if (!isRecord(body) || body['options'] !== undefined || !isRecord(body['plan'])) return body;
-  const echoed = Options.safeParse(body['plan']['options']);
-  return echoed.success ? { ...body, options: echoed.data } : body;
 }

@@ -5,7 +5,7 @@ import { Comparison, ComparisonRequest } from '../../comparisons/comparison.ts';
 import { readComparison } from '../../comparisons/read-request.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const STAYING = { slots: [] };
@@ -41,7 +41,6 @@ export function comparisons(
           comparePlans(example.snapshot, {}, STAYING, example.moves as Parameters<typeof comparePlans>[3]),
         ),
       },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const request = readInput(await readBody(context.req.raw, maxBodyBytes), readComparison);

@@ -5,7 +5,7 @@ import { Explanation, ReasonsRequest } from '../../reasons/explanation.ts';
 import { readExplanationRequest } from '../../reasons/read-request.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { requireCapacity, whileSolving } from './solving.ts';
 
@@ -28,7 +28,6 @@ export function explanations(app: OpenAPIHono<AppEnv>, service: Service): void {
         'Returns the plan, with a minimal set of constraints that keeps each remaining node and workload in place. This takes many solves, limited by `reasons.workLimit`. The result is deterministic and is not stored.',
       request: { body: jsonBody(ExplanationRequest, { snapshot: example.snapshot }) },
       responses: { 200: jsonResponse('The plan and the reasons.', Explanation, example.explanation) },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const body = await readBody(context.req.raw, service.maxBodyBytes);

@@ -7,10 +7,10 @@ import { Snapshot } from '../../model/snapshot.ts';
 import { planById } from '../../store/plans.ts';
 import { storeOf } from '../auth/access.ts';
 import { matches } from '../http/etags.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch } from '../http/problem.ts';
 import { JOB_FIELDS } from '../jobs/format.ts';
 import { EXAMPLE_ID, example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation, textHeader } from '../openapi/operation.ts';
 import { requestBody, WITH_SCORES } from '../requests/format.ts';
 import { requestReader } from '../requests/reader.ts';
 import type { Service } from '../service.ts';
@@ -43,13 +43,11 @@ export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
       query: reader.query,
       request: { body: requestBody(PlanRequest, { snapshot: example.snapshot }) },
       responses: {
-        200: {
-          description: 'The plan. It may have no moves.',
-          headers: { Location: LOCATION_HEADER, 'Restow-Cache': CACHE_HEADER },
-          content: jsonContent(Plan, example.plan),
-        },
+        200: jsonResponse('The plan. It may have no moves.', Plan, example.plan, {
+          Location: LOCATION_HEADER,
+          'Restow-Cache': CACHE_HEADER,
+        }),
       },
-      problems: BODY_PROBLEMS,
     },
     (context) => answerQuestion(context, service),
   );
@@ -65,22 +63,13 @@ export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: 'Get a plan',
       request: {
         params: z.object({
-          id: z.string().openapi({
-            param: { name: 'id', in: 'path' },
-            description: 'The ID from the `Location` header.',
-            example: EXAMPLE_ID,
-          }),
+          id: z.string().meta({ description: 'The ID from the `Location` header.', example: EXAMPLE_ID }),
         }),
       },
       responses: {
-        200: {
-          description: 'The plan. It never changes.',
-          headers: { ETag: ETAG_HEADER },
-          content: jsonContent(Plan, example.plan),
-        },
+        200: jsonResponse('The plan. It never changes.', Plan, example.plan, { ETag: ETAG_HEADER }),
         304: { description: 'Not modified.' },
       },
-      problems: ['not-found'],
     },
     answerStored,
   );
@@ -103,7 +92,7 @@ async function answerQuestion(context: Context<AppEnv>, service: Service): Promi
 async function answerStored(context: Context<AppEnv>): Promise<Response> {
   const id = context.req.param('id') ?? '';
   const plan = PLAN_ID.test(id) ? await planById(storeOf(context), id) : null;
-  if (plan === null) throw new RequestProblem('not-found', `There is no plan ${id.slice(0, 100)}.`);
+  if (plan === null) throw noSuch('plan', id);
   const headers = { ETag: `"${plan.questionDigest}"`, 'Cache-Control': 'private, no-cache' };
   if (matches(context.req.header('If-None-Match'), headers.ETag))
     return new Response(null, { status: 304, headers });

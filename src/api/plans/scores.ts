@@ -12,14 +12,7 @@ import { validate } from '../http/body.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { findJob, jobParams } from '../jobs/answer.ts';
 import { example } from '../openapi/examples.ts';
-import {
-  type AppEnv,
-  BODY_PROBLEMS,
-  jsonContent,
-  jsonResponse,
-  operation,
-  readQuery,
-} from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation, readQuery } from '../openapi/operation.ts';
 import { requestBody } from '../requests/format.ts';
 import { requestReader } from '../requests/reader.ts';
 import { readParameter } from '../requests/settings.ts';
@@ -57,13 +50,8 @@ export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
       query: reader.query,
       request: { body: requestBody(ScoreRequest, { snapshot: example.snapshot, plan: example.moves }) },
       responses: {
-        200: {
-          description: 'The scores.',
-          headers: { 'Restow-Cache': CACHE_HEADER },
-          content: jsonContent(Scores, example.scores),
-        },
+        200: jsonResponse('The scores.', Scores, example.scores, { 'Restow-Cache': CACHE_HEADER }),
       },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const { plan: given, workloads, ...request } = (await reader.read(context, service)).request;

@@ -15,7 +15,15 @@ import { PreferHeader, prefersAsync } from '../http/wait.ts';
 import { findJob, jobParams } from '../jobs/answer.ts';
 import { EXAMPLE_JOB_ID } from '../jobs/format.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, jsonContent, madeId, operation, textHeader } from '../openapi/operation.ts';
+import {
+  type AppEnv,
+  BODY_PROBLEMS,
+  jsonContent,
+  madeId,
+  operation,
+  textHeader,
+} from '../openapi/operation.ts';
+import { CACHE_STATES } from '../plans/cache.ts';
 import { requireCapacity } from '../plans/solving.ts';
 import { ReportRequest, requestBody, WITH_SCORES } from '../requests/format.ts';
 import { requestReader } from '../requests/reader.ts';
@@ -34,12 +42,7 @@ const responses = {
   200: {
     description: 'The report, as JSON, Markdown or HTML by the `Accept` header.',
     headers: {
-      'Restow-Cache': textHeader('`hit` if nothing had to be solved.', [
-        'hit',
-        'miss',
-        'bypass',
-        'unavailable',
-      ]),
+      'Restow-Cache': textHeader('`hit` if nothing had to be solved.', CACHE_STATES),
     },
     content: {
       ...jsonContent(Report, exampleReport),
@@ -76,7 +79,7 @@ export function reports(app: OpenAPIHono<AppEnv>, service: Service): void {
         body: requestBody(ReportRequest, { snapshot: example.snapshot, allowRecreate: true }),
       },
       responses,
-      problems: ['body-too-large', 'malformed-json', 'unsupported-media-type', 'invalid-input', 'conflict'],
+      problems: [...BODY_PROBLEMS, 'conflict'],
     },
     (context) => answerRequest(context, service),
   );

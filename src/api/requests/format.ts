@@ -135,7 +135,7 @@ function parameter(name: string, field: z.ZodType): z.ZodType {
         ? [z.enum(def.entries)]
         : [z.string(), FORMS[name] ?? FORMS[def.type]];
   const description = [about.replace(/(?<=\.) [A-Z].*/s, ''), form].filter(Boolean).join(' ');
-  return text.optional().openapi({ param: { name, in: 'query' }, description });
+  return text.optional().describe(description);
 }
 
 /** How a value is written, by the name of its setting or else its type. */

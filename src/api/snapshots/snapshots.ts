@@ -4,7 +4,7 @@ import type { ClusterSnapshot } from '../../kubernetes/to-snapshot.ts';
 import { SNAPSHOT_WARNING_CODES } from '../../kubernetes/warnings.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { validate } from '../http/body.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { readDumpBody } from './dump-body.ts';
 import { readSnapshotRequest, SnapshotRequest } from './snapshot-request.ts';
@@ -100,7 +100,6 @@ export function snapshots(
         'Accepts the output of `kubectl get … -A -o json`, up to 2 GiB. Unused fields are dropped while reading, and nothing is stored or logged. Pods with unsupported constraints are pinned and listed in `immovable`.',
       request: { body: jsonBody(SnapshotRequest, EXAMPLE) },
       responses: { 200: jsonResponse('The snapshot.', ClusterSnapshotSchema, CONVERTED) },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const body = await readDumpBody(context.req.raw, maxDumpMemory);

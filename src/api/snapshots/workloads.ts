@@ -3,7 +3,7 @@ import { Snapshot } from '../../model/snapshot.ts';
 import { type DrawnWorkload, drawWorkload } from '../../workloads/draw-workload.ts';
 import { WorkloadRequest } from '../../workloads/request.ts';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 
 const GeneratedWorkload = z
   .strictObject({
@@ -37,7 +37,6 @@ export function workloads(app: OpenAPIHono<AppEnv>): void {
         'Equal requests return identical snapshots. Unsatisfiable parameters return `invalid-input` with the code `no-draw`.',
       request: { body: jsonBody(WorkloadRequest, EXAMPLE_REQUEST) },
       responses: { 200: jsonResponse('The deployment.', GeneratedWorkload, drawWorkload(EXAMPLE_REQUEST)) },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const body = await readBody(context.req.raw);

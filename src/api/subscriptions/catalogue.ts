@@ -76,18 +76,11 @@ export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodTy
 };
 
 const HEADERS = z.object({
-  'webhook-id': z.string().openapi({
-    param: { name: 'webhook-id', in: 'header' },
-    description: 'Event ID. It is the same on every retry.',
-  }),
-  'webhook-timestamp': z.string().openapi({
-    param: { name: 'webhook-timestamp', in: 'header' },
-    description: 'When it was sent, in seconds since 1970.',
-  }),
-  'webhook-signature': z.string().openapi({
-    param: { name: 'webhook-signature', in: 'header' },
-    description: 'Standard Webhooks signatures, separated by spaces. One must match.',
-  }),
+  'webhook-id': z.string().describe('Event ID. It is the same on every retry.'),
+  'webhook-timestamp': z.string().describe('When it was sent, in seconds since 1970.'),
+  'webhook-signature': z
+    .string()
+    .describe('Standard Webhooks signatures, separated by spaces. One must match.'),
 });
 
 /** The `webhooks` of the API's description. */

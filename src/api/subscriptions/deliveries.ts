@@ -6,7 +6,7 @@ import { storeOf } from '../auth/access.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { Delivery, deliveryShown, EXAMPLE_DELIVERY, findSubscription, subscriptionParams } from './format.ts';
 
@@ -36,7 +36,6 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
       query: PageQuery,
       request: { params: subscriptionParams },
       responses: pageResponses(Delivery, 'EventDeliveryList', EXAMPLE_DELIVERY),
-      problems: ['not-found'],
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);
@@ -60,7 +59,6 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
         body: jsonBody(ReplayRequest, { since: '2026-12-01T08:00:00Z' }),
       },
       responses: { 202: jsonResponse('The events are queued.', Replay, { events: 3 }) },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const { id } = await findSubscription(context);
@@ -90,7 +88,6 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
           nextAt: EXAMPLE_DELIVERY.createdAt,
         }),
       },
-      problems: ['not-found'],
     },
     async (context) => {
       const { id } = await findSubscription(context);

@@ -9,7 +9,7 @@ import {
 } from '../../store/subscriptions.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
 import { pathId } from '../openapi/operation.ts';
 
@@ -129,6 +129,6 @@ export function deliveryShown(row: ListedDelivery): z.infer<typeof Delivery> {
 export async function findSubscription(context: Context<AppEnv>): Promise<StoredSubscription> {
   const id = context.req.param('id') ?? '';
   const found = await subscriptionById(storeOf(context), id);
-  if (!found) throw new RequestProblem('not-found', `There is no subscription ${id.slice(0, 100)}.`);
+  if (!found) throw noSuch('subscription', id);
   return found;
 }

@@ -16,8 +16,8 @@ import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   EXAMPLE_SUBSCRIPTION,
@@ -48,10 +48,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       query: PageQuery,
       responses: pageResponses(Subscription, 'SubscriptionList', EXAMPLE_SUBSCRIPTION),
     },
-    async (context) => {
-      const { page } = readPage(context, PageQuery);
-      return context.json(toList(await listSubscriptions(storeOf(context), page), page, subscriptionShown));
-    },
+    pageHandler(listSubscriptions, subscriptionShown),
   );
 
   operation(
@@ -66,7 +63,6 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       responses: {
         201: jsonResponse('The subscription, with its secret.', SubscriptionWithSecret, EXAMPLE_WITH_SECRET),
       },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const target = await readTarget(context, service);
@@ -95,7 +91,6 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       summary: 'Get an event subscription',
       request: { params: subscriptionParams },
       responses: { 200: jsonResponse('The subscription.', Subscription, EXAMPLE_SUBSCRIPTION) },
-      problems: ['not-found'],
     },
     async (context) => context.json(subscriptionShown(await findSubscription(context))),
   );
@@ -110,7 +105,6 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       description: 'Also enables a disabled subscription.',
       request: { params: subscriptionParams, body },
       responses: { 200: jsonResponse('The subscription.', Subscription, EXAMPLE_SUBSCRIPTION) },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const before = await findSubscription(context);
@@ -134,7 +128,6 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       summary: 'Delete an event subscription',
       request: { params: subscriptionParams },
       responses: { 204: { description: 'The subscription and its delivery log were deleted.' } },
-      problems: ['not-found'],
     },
     async (context) => {
       const { id } = await findSubscription(context);
@@ -160,7 +153,6 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
           EXAMPLE_WITH_SECRET,
         ),
       },
-      problems: ['not-found'],
     },
     async (context) => {
       const before = await findSubscription(context);

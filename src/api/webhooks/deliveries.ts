@@ -8,9 +8,9 @@ import { storeOf } from '../auth/access.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch } from '../http/problem.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deliver, foresee, hashed, OUTCOME } from './deliver.ts';
 import { endpointParams, namedEndpoint } from './format.ts';
@@ -67,7 +67,6 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
       request: { params: endpointParams },
       query: PageQuery,
       responses: pageResponses(Delivery, 'WebhookDeliveryList', EXAMPLE),
-      problems: ['not-found'],
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);
@@ -88,7 +87,7 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
       description: 'Processes the alert again without the duplicate check.',
       request: {
         params: endpointParams.extend({
-          delivery: z.string().openapi({ param: { name: 'delivery', in: 'path' }, example: EXAMPLE.id }),
+          delivery: z.string().meta({ example: EXAMPLE.id }),
         }),
       },
       responses: {
@@ -103,7 +102,7 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
       const endpoint = await namedEndpoint(context);
       const id = context.req.param('delivery') ?? '';
       const delivery = await deliveryById(storeOf(context), endpoint.id, id);
-      if (!delivery) throw new RequestProblem('not-found', `There is no delivery ${id.slice(0, 100)}.`);
+      if (!delivery) throw noSuch('delivery', id);
       const alert: Alert = JSON.parse(delivery.alert);
       const again = await deliver(storeOf(context), endpoint, alert, service, delivery.id);
       if (again.outcome === 'job') await wakeJobs(context, service);
@@ -127,7 +126,6 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
         body: jsonBody(z.record(z.string(), z.unknown()), SOURCES.alertmanager.example),
       },
       responses: { 200: jsonResponse('The simulated outcome.', Simulation, SIMULATED) },
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     (context) => simulate(context, service),
   );

@@ -15,8 +15,8 @@ import { randomHex } from '../auth/new-key.ts';
 import { requireDeployment } from '../auth/reach.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   CreatedEndpoint,
@@ -63,10 +63,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       query: PageQuery,
       responses: pageResponses(Endpoint, 'WebhookEndpointList', EXAMPLE_ENDPOINT),
     },
-    async (context) => {
-      const { page } = readPage(context, PageQuery);
-      return context.json(toList(await listEndpoints(storeOf(context), page), page, shownEndpoint));
-    },
+    pageHandler(listEndpoints, shownEndpoint),
   );
 
   operation(
@@ -83,7 +80,6 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       responses: {
         201: jsonResponse('The endpoint, its address and its secret.', CreatedEndpoint, NEW_EXAMPLE),
       },
-      problems: BODY_PROBLEMS,
     },
     async (context) => {
       const request = readInput(await readBody(context.req.raw), readRequest);
@@ -117,7 +113,6 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       summary: 'Get a webhook endpoint',
       request: { params: endpointParams },
       responses: shown,
-      problems: ['not-found'],
     },
     async (context) => context.json(shownEndpoint(await namedEndpoint(context))),
   );
@@ -132,7 +127,6 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       summary: 'Update a webhook endpoint',
       request: { params: endpointParams, body: jsonBody(EndpointChange, { threshold: 90 }) },
       responses: shown,
-      problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const changes = readInput(await readBody(context.req.raw), readChange);
@@ -159,7 +153,6 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       description: 'The previous secret stays valid for 24 hours. The URL does not change.',
       request: { params: endpointParams },
       responses: { 200: jsonResponse('The new secret.', NewSecret, { secret: NEW_EXAMPLE.secret }) },
-      problems: ['not-found'],
     },
     async (context) => {
       const endpoint = await namedEndpoint(context);
@@ -186,7 +179,6 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       description: 'Also deletes its deliveries. Their jobs are kept.',
       request: { params: endpointParams },
       responses: { 204: { description: 'Deleted.' } },
-      problems: ['not-found'],
     },
     async (context) => {
       const { id } = await namedEndpoint(context);

@@ -11,7 +11,7 @@ import { TOPIC_ARN } from '../../webhooks/sns.ts';
 import { SOURCE_NAMES } from '../../webhooks/sources.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { RequestProblem } from '../http/problem.ts';
+import { noSuch, type RequestProblem } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
 import { pathId } from '../openapi/operation.ts';
 
@@ -135,5 +135,5 @@ export async function namedEndpoint(context: Context<AppEnv>): Promise<StoredEnd
 }
 
 export function noEndpoint(id: string): RequestProblem {
-  return new RequestProblem('not-found', `There is no webhook endpoint ${id.slice(0, 100)}.`);
+  return noSuch('webhook endpoint', id);
 }

@@ -41,10 +41,7 @@ const SecretQuery = z.strictObject({
     .string()
     .max(200)
     .optional()
-    .openapi({
-      param: { name: 'secret', in: 'query' },
-      description: "The endpoint's secret, for sources that cannot set headers.",
-    }),
+    .describe("The endpoint's secret, for sources that cannot set headers."),
 });
 
 /** POST /v1/webhooks/{address}. */
@@ -64,8 +61,7 @@ export function webhooks(app: OpenAPIHono<AppEnv>, service: Service): void {
       query: SecretQuery,
       request: {
         params: z.object({
-          address: z.string().openapi({
-            param: { name: 'address', in: 'path' },
+          address: z.string().meta({
             description: 'The last path segment of the `url` of the webhook endpoint.',
             example: `wha_${'4d'.repeat(16)}`,
           }),
@@ -80,14 +76,13 @@ export function webhooks(app: OpenAPIHono<AppEnv>, service: Service): void {
         204: { description: 'A subscription confirmation or test message was acknowledged.' },
       },
       problems: [
-        ...([
-          'malformed-json',
-          'untrusted-delivery',
-          'not-found',
-          'body-too-large',
-          'invalid-input',
-        ] as const),
-        ...(['delivery-postponed', 'database-unavailable'] as const),
+        'malformed-json',
+        'untrusted-delivery',
+        'not-found',
+        'body-too-large',
+        'invalid-input',
+        'delivery-postponed',
+        'database-unavailable',
       ],
     },
     async (context) => {
