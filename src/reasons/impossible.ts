@@ -50,14 +50,9 @@ function pinnedUse(problem: Problem): Float64Array {
   for (let group = 0; group < groups; group++) {
     if (!groupMovable[group]) continue;
     for (let k = 0; k < resources; k++)
-      use[groupNode[group] * resources + k] -= usedBy(problem, group, k) * groupCount[group];
+      use[groupNode[group] * resources + k] -= released(problem, group, k) * groupCount[group];
   }
   return use;
-}
-
-/** The amount of resource `k` that one replica of the group holds on its current node. */
-function usedBy({ release, demand, groupWorkload, resources }: Problem, group: number, k: number): number {
-  return release ? release[group * resources + k] : demand[groupWorkload[group] * resources + k];
 }
 
 /** Whether a replica of the group fits on some remaining node beside the use in `held`. */
@@ -89,7 +84,7 @@ function lacksTotalCapacity(problem: Problem, leaving: Uint8Array): boolean {
     let wanted = 0;
     for (let group = 0; group < groups; group++) {
       const arriving = demand[groupWorkload[group] * resources + k];
-      const staying = usedBy(problem, group, k);
+      const staying = released(problem, group, k);
       const isLeaving = leaving[problem.groupNode[group]];
       wanted += groupCount[group] * (isLeaving ? arriving : Math.min(arriving, staying));
     }

@@ -80,3 +80,18 @@ export function withWorkloads(
 ): PlanRequest {
   return { snapshot: { ...snapshot, workloads: snapshot.workloads.map(change) }, options };
 }
+
+/** The request with each workload changed that is among the subjects. */
+export function withSubjects(
+  request: PlanRequest,
+  subjects: ReadonlySet<string>,
+  change: (workload: Workload) => Workload,
+): PlanRequest {
+  return withWorkloads(request, (workload) =>
+    subjects.has(workloadKey(workload)) ? change(workload) : workload,
+  );
+}
+
+export function workloadOf({ snapshot }: PlanRequest, subject: string): Workload | undefined {
+  return snapshot.workloads.find((workload) => workloadKey(workload) === subject);
+}

@@ -45,7 +45,7 @@ function shortfallText({ value, unit, least, nodes = [] }: NonNullable<Reason['a
 function savingText({ snapshot }: PlanRequest, demand: Demand, { saving, obstacles }: Reasons): string {
   const { value, unit } = saving ?? { value: '0', unit: '' };
   const isMoney = /^[A-Z]{3}$/.test(unit);
-  const [action, it] = demand.kind === 'empty' ? ['emptying', 'it'] : ['moving', 'it'];
+  const action = demand.kind === 'empty' ? 'emptying it' : 'moving it';
   const prefix = obstacles.length > 0 ? 'even without these constraints, ' : '';
   const unknown =
     demand.kind === 'empty' &&
@@ -56,8 +56,8 @@ function savingText({ snapshot }: PlanRequest, demand: Demand, { saving, obstacl
       : '';
   if (value.startsWith('-'))
     return `${prefix}a better plan includes this change, so the current plan is not optimal`;
-  if (saving?.movePrice) return `${prefix}${action} ${it} ${saving.movePrice}`;
-  if (value === '0') return `${prefix}${unknown}${action} ${it} saves no more than it costs`;
+  if (saving?.movePrice) return `${prefix}${action} ${saving.movePrice}`;
+  if (value === '0') return `${prefix}${unknown}${action} saves no more than it costs`;
   const atMost = saving?.least ? '' : 'at most ';
-  return `${prefix}${unknown}${action} ${it} costs ${atMost}${isMoney ? `${value} ${unit} per hour` : counted(value, unit)} more than it saves`;
+  return `${prefix}${unknown}${action} costs ${atMost}${isMoney ? `${value} ${unit} per hour` : counted(value, unit)} more than it saves`;
 }

@@ -1,3 +1,4 @@
+import { distinct } from '../../model/canonical/selection.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import type { NodeSelectorRequirement, NodeSelectorTerm } from '../../model/scheduling/node-scheduling.ts';
 import type { Amounts } from '../input/amounts.ts';
@@ -53,11 +54,8 @@ export class GpuModels {
     if ([...nodeSelector.keys()].some(selectsModel)) return undefined;
     if (terms?.every(({ matchExpressions = [] }) => matchExpressions.some(({ key }) => selectsModel(key))))
       return undefined;
-    const models = [...hosts].flatMap((name) => this.#models.get(name) ?? []);
-    const distinct = [...new Map(models.map((term) => [JSON.stringify(term), term]))].sort(([a], [b]) =>
-      byName(a, b),
-    );
-    return distinct.length > 0 ? distinct.map(([, term]) => term) : undefined;
+    const models = distinct([...hosts].flatMap((name) => this.#models.get(name) ?? []));
+    return models.length > 0 ? models : undefined;
   }
 }
 

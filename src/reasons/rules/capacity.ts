@@ -8,10 +8,12 @@
 import { gcd, maxBigint } from '../../model/decimal.ts';
 import { locationOf } from '../../model/network/latency-table.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
+import { allocatableUnits } from '../../model/problem/resources.ts';
 import { formatUnits, resourceUnits } from '../../model/quantity.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import type { Node, Workload } from '../../model/snapshot.ts';
+import type { Need } from '../lift-rule.ts';
 import { type LiftRule, withNodes } from '../lift-rule.ts';
 import { peakUse } from '../peak-use.ts';
 
@@ -48,13 +50,6 @@ function requestsOf({ requests }: Pick<Workload, 'requests'>): Map<string, bigin
   return new Map([[PODS, 1n], ...given]);
 }
 
-/** A node's allocatable amount. Undefined for `pods` on a node without a pod limit. */
-export function allocatableOf({ allocatable }: Node, resource: string): bigint | undefined {
-  const amount = allocatable[resource];
-  if (amount === undefined) return resource === PODS ? undefined : 0n;
-  return resourceUnits(resource, amount);
-}
-
 const subjectOf = (node: Node, resource: string) => `${locationOf(node)} ${resource}`;
 const resourceIn = (subject: string) => subject.slice(subject.lastIndexOf(' ') + 1);
 const locationIn = (subject: string) => subject.slice(0, subject.lastIndexOf(' '));
@@ -67,7 +62,7 @@ function addCapacity(request: PlanRequest, subjects: ReadonlySet<string>, by?: b
   const totals = [...totalRequests(request)];
   return withNodes(request, (node) => {
     const more = totals.flatMap(([resource, total]) => {
-      const capacity = allocatableOf(node, resource);
+      const capacity = allocatableUnits(node, resource);
       if (capacity === undefined || capacity >= total || !subjects.has(subjectOf(node, resource))) return [];
       const raised = by === undefined || capacity + by > total ? total : capacity + by;
       return [[resource, formatUnits(resource, raised)] as const];
@@ -83,7 +78,7 @@ function stepSizeOf(request: PlanRequest, resource: string): bigint {
     for (const requests of [workload.requests, ...ownRequests(workload)])
       step = gcd(step, requestsOf({ requests }).get(resource) ?? 0n);
   }
-  for (const node of request.snapshot.nodes) step = gcd(step, allocatableOf(node, resource) ?? 0n);
+  for (const node of request.snapshot.nodes) step = gcd(step, allocatableUnits(node, resource) ?? 0n);
   return step;
 }
 
@@ -93,7 +88,7 @@ export const nodeCapacity: LiftRule = {
     const totals = [...totalRequests(request)];
     const short = request.snapshot.nodes.flatMap((node) =>
       totals
-        .filter(([resource, total]) => (allocatableOf(node, resource) ?? total) < total)
+        .filter(([resource, total]) => (allocatableUnits(node, resource) ?? total) < total)
         .map(([resource]) => subjectOf(node, resource)),
     );
     return [...new Set(short)].sort(byName);
@@ -117,19 +112,8 @@ export const nodeCapacity: LiftRule = {
       const resource = resourceIn(subject);
       // The capacity must cover both requests and observed peaks.
       const peaks = [resource, peakName(resource)].map((name) => peakUse(plan, name));
-      const over = request.snapshot.nodes.flatMap((node) => {
-        const capacity = allocatableOf(node, resource);
-        if (subjectOf(node, resource) !== subject || capacity === undefined) return [];
-        const use = peaks.map((peak) => peak.get(node.name) ?? 0n).reduce(maxBigint, 0n);
-        return use > capacity ? [{ name: node.name, amount: use - capacity }] : [];
-      });
-      return {
-        // Headroom may be a percentage, and then grows with the capacity.
-        amount: request.options.headroom?.[resource]
-          ? undefined
-          : over.map(({ amount }) => amount).reduce(maxBigint, 0n),
-        nodes: over.map(({ name }) => name).sort(byName),
-      };
+      const nodes = request.snapshot.nodes.filter((node) => subjectOf(node, resource) === subject);
+      return needOf(request, nodes, resource, peaks);
     },
   },
 };
@@ -141,7 +125,7 @@ export const transientCapacity: LiftRule = {
     return [...totalRequests(request).keys()]
       .filter((resource) => rules[resource]?.transient !== false)
       .filter((resource) =>
-        request.snapshot.nodes.some((node) => allocatableOf(node, resource) !== undefined),
+        request.snapshot.nodes.some((node) => allocatableUnits(node, resource) !== undefined),
       )
       .sort(byName);
   },
@@ -153,3 +137,22 @@ export const transientCapacity: LiftRule = {
   words: (_, resource) =>
     `insufficient ${resource} to run old replicas and their replacements at the same time`,
 };
+
+/** By how much the highest of the peaks exceeds the capacity of these nodes, and on which. */
+export function needOf(
+  { options }: PlanRequest,
+  nodes: readonly Node[],
+  resource: string,
+  peaks: readonly ReadonlyMap<string, bigint>[],
+): Need {
+  const over = nodes.flatMap((node) => {
+    const capacity = allocatableUnits(node, resource);
+    const use = peaks.map((peak) => peak.get(node.name) ?? 0n).reduce(maxBigint, 0n);
+    return capacity !== undefined && use > capacity ? [{ name: node.name, amount: use - capacity }] : [];
+  });
+  return {
+    // Headroom may be a percentage, and then grows with the capacity.
+    amount: options.headroom?.[resource] ? undefined : over.map(({ amount }) => amount).reduce(maxBigint, 0n),
+    nodes: over.map(({ name }) => name).sort(byName),
+  };
+}

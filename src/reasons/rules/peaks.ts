@@ -5,14 +5,15 @@
 import { gcd, maxBigint } from '../../model/decimal.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
 import { requestUnits } from '../../model/problem/request-units.ts';
+import { allocatableUnits } from '../../model/problem/resources.ts';
 import { formatUnits } from '../../model/quantity.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { peakedResources, peakOf } from '../../model/replicas/peaks.ts';
-import { byName, countReplicas } from '../../model/replicas/placement.ts';
+import { countReplicas } from '../../model/replicas/placement.ts';
 import type { PlacedReplica, Workload } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes, withWorkloads } from '../lift-rule.ts';
 import { peakUse } from '../peak-use.ts';
-import { allocatableOf } from './capacity.ts';
+import { needOf } from './capacity.ts';
 
 type Owner = Pick<PlacedReplica, 'peak'>;
 
@@ -36,7 +37,7 @@ function amountsOf(workload: Workload, resource: string): bigint[] {
 
 /** The greatest common divisor of capacities, requests and peaks. Only its multiples are candidate amounts. */
 function stepSizeOf({ snapshot }: PlanRequest, resource: string): bigint {
-  const capacities = snapshot.nodes.map((node) => allocatableOf(node, resource) ?? 0n);
+  const capacities = snapshot.nodes.map((node) => allocatableUnits(node, resource) ?? 0n);
   return [...capacities, ...snapshot.workloads.flatMap((workload) => amountsOf(workload, resource))].reduce(
     gcd,
   );
@@ -47,7 +48,7 @@ export const peakUsage: LiftRule = {
   rule: 'peak-usage',
   subjects: ({ snapshot }) =>
     peakedResources(snapshot.workloads).filter((resource) =>
-      snapshot.nodes.some((node) => allocatableOf(node, resource) !== undefined),
+      snapshot.nodes.some((node) => allocatableUnits(node, resource) !== undefined),
     ),
   lift: (request, subjects) =>
     withWorkloads(request, (workload) => ({
@@ -69,7 +70,7 @@ export const peakUsage: LiftRule = {
     at: (request, resource, index) => stepSizeOf(request, resource) * BigInt(index),
     liftBy: (request, resource, amount) =>
       withNodes(request, (node) => {
-        const capacity = allocatableOf(node, resource);
+        const capacity = allocatableUnits(node, resource);
         if (capacity === undefined) return node;
         return {
           ...node,
@@ -77,20 +78,7 @@ export const peakUsage: LiftRule = {
         };
       }),
     amount: (resource, amount) => ({ value: formatUnits(resource, amount), unit: resource }),
-    needed(request, resource, plan) {
-      const peak = peakUse(plan, peakName(resource));
-      const over = request.snapshot.nodes.flatMap((node) => {
-        const capacity = allocatableOf(node, resource);
-        const use = peak.get(node.name) ?? 0n;
-        return capacity !== undefined && use > capacity ? [{ name: node.name, amount: use - capacity }] : [];
-      });
-      return {
-        // Headroom may be a percentage, and then grows with the capacity.
-        amount: request.options.headroom?.[resource]
-          ? undefined
-          : over.map(({ amount }) => amount).reduce(maxBigint, 0n),
-        nodes: over.map(({ name }) => name).sort(byName),
-      };
-    },
+    needed: (request, resource, plan) =>
+      needOf(request, request.snapshot.nodes, resource, [peakUse(plan, peakName(resource))]),
   },
 };

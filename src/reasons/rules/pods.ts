@@ -1,5 +1,5 @@
-import { type Workload, workloadKey } from '../../model/snapshot.ts';
-import { keysWhere, type LiftRule, withWorkloads } from '../lift-rule.ts';
+import type { Workload } from '../../model/snapshot.ts';
+import { keysWhere, type LiftRule, withSubjects, workloadOf } from '../lift-rule.ts';
 
 const TERMS = 'requiredDuringSchedulingIgnoredDuringExecution';
 
@@ -9,8 +9,7 @@ function podTerms(rule: string, kind: 'podAffinity' | 'podAntiAffinity', message
     rule,
     subjects: (request) => keysWhere(request, ({ affinity }) => (affinity?.[kind]?.[TERMS]?.length ?? 0) > 0),
     lift: (request, subjects) =>
-      withWorkloads(request, (workload) => {
-        if (!subjects.has(workloadKey(workload))) return workload;
+      withSubjects(request, subjects, (workload) => {
         const { [TERMS]: _, ...preferences } = workload.affinity?.[kind] ?? {};
         return { ...workload, affinity: { ...workload.affinity, [kind]: preferences } };
       }),
@@ -35,13 +34,12 @@ export const topologySpread: LiftRule = {
   subjects: (request) =>
     keysWhere(request, ({ topologySpreadConstraints = [] }) => topologySpreadConstraints.some(isHard)),
   lift: (request, subjects) =>
-    withWorkloads(request, (workload) => {
-      if (!subjects.has(workloadKey(workload))) return workload;
+    withSubjects(request, subjects, (workload) => {
       const preferences = (workload.topologySpreadConstraints ?? []).filter((one) => !isHard(one));
       return { ...workload, topologySpreadConstraints: preferences };
     }),
   words(request, subject) {
-    const workload = request.snapshot.workloads.find((one) => workloadKey(one) === subject);
+    const workload = workloadOf(request, subject);
     const hard = (workload?.topologySpreadConstraints ?? []).filter(isHard);
     const keys = hard.map(({ topologyKey, maxSkew }) => `${topologyKey} (maxSkew ${maxSkew})`);
     return `${subject} must stay spread over ${keys.join(', ')}`;
@@ -56,11 +54,7 @@ export const spotAllowed: LiftRule = {
       ? keysWhere(request, ({ spot }) => spot === undefined)
       : [],
   lift: (request, subjects) =>
-    withWorkloads(request, (workload) =>
-      subjects.has(workloadKey(workload)) && workload.spot === undefined
-        ? { ...workload, spot: {} }
-        : workload,
-    ),
+    withSubjects(request, subjects, (workload) => ({ ...workload, spot: workload.spot ?? {} })),
   words: (_, subject) => `${subject} does not allow spot nodes`,
 };
 
@@ -69,11 +63,7 @@ export const spotShare: LiftRule = {
   rule: 'spot-share',
   subjects: (request) => keysWhere(request, ({ spot }) => spot?.maxShare !== undefined),
   lift: (request, subjects) =>
-    withWorkloads(request, (workload) =>
-      subjects.has(workloadKey(workload)) && workload.spot ? { ...workload, spot: {} } : workload,
-    ),
-  words(request, subject) {
-    const workload = request.snapshot.workloads.find((one) => workloadKey(one) === subject);
-    return `at most ${workload?.spot?.maxShare} of the replicas of ${subject} may be on spot nodes`;
-  },
+    withSubjects(request, subjects, (workload) => (workload.spot ? { ...workload, spot: {} } : workload)),
+  words: (request, subject) =>
+    `at most ${workloadOf(request, subject)?.spot?.maxShare} of the replicas of ${subject} may be on spot nodes`,
 };

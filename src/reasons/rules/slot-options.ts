@@ -36,7 +36,8 @@ function budget(rule: string, name: Budget, unit: string, template: string): Lif
     degrees: {
       most(request) {
         const count = given(request);
-        const { movable } = sizes(request);
+        const { maxMoves: _, ...unlimited } = request.options;
+        const movable = resolveOptions(request.snapshot, unlimited).maxMoves;
         return count === undefined ? 0 : Math.max(0, movable - count);
       },
       at: (_, __, index) => BigInt(index),
@@ -48,11 +49,6 @@ function budget(rule: string, name: Budget, unit: string, template: string): Lif
       amount: (_, amount) => ({ value: String(amount), unit }),
     },
   };
-}
-
-function sizes({ snapshot, options }: PlanRequest): { movable: number } {
-  const { maxMoves: _, ...rest } = options;
-  return { movable: resolveOptions(snapshot, rest).maxMoves };
 }
 
 export const nodesPerSlot = budget(

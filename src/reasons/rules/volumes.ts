@@ -2,8 +2,8 @@
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import { isShared, type Volume } from '../../model/scheduling/volumes.ts';
-import { type Workload, workloadKey } from '../../model/snapshot.ts';
-import { keysWhere, type LiftRule, withWorkloads } from '../lift-rule.ts';
+import type { Workload } from '../../model/snapshot.ts';
+import { keysWhere, type LiftRule, withSubjects, workloadOf } from '../lift-rule.ts';
 
 function volumesOf({ volumes = [], replicas }: Workload): Volume[] {
   const own = Array.isArray(replicas) ? replicas.flatMap((replica) => replica.volumes ?? []) : [];
@@ -20,8 +20,7 @@ function withVolumes(
   subjects: ReadonlySet<string>,
   change: (volume: Volume) => Volume,
 ) {
-  return withWorkloads(request, (workload) => {
-    if (!subjects.has(workloadKey(workload))) return workload;
+  return withSubjects(request, subjects, (workload) => {
     const { volumes, replicas } = workload;
     return {
       ...workload,
@@ -50,7 +49,7 @@ export const volumeRestrictions: LiftRule = {
   lift: (request, subjects) =>
     withVolumes(request, subjects, (volume) => ({ ...volume, accessModes: ['ReadWriteMany'] })),
   words(request, subject) {
-    const workload = request.snapshot.workloads.find((one) => workloadKey(one) === subject);
+    const workload = workloadOf(request, subject);
     const claims = (workload ? volumesOf(workload) : [])
       .filter((volume) => !isShared(volume))
       .flatMap(({ claim }) => claim ?? []);
