@@ -9,7 +9,7 @@ import { SHIELDED } from '../names.ts';
 import { uncordon } from '../nodes/cordon.ts';
 import { unshield } from '../nodes/shield.ts';
 import { isSteering } from '../nodes/steering-taint.ts';
-import { isLive, isSpareCopy, podPath, uidOf } from './pods.ts';
+import { isLive, isSpareCopy, nameOf, podPath, uidOf } from './pods.ts';
 
 /** The leftovers of a run whose journal was deleted, found by their annotations. */
 export interface Remnants {
@@ -36,11 +36,10 @@ export function remnantsOf(collected: Collected): Remnants {
 
 /** Names such as `Deployment shop/web`. */
 export function titlesOf({ deployments, nodes, pods }: Remnants): string[] {
-  const full = ({ metadata }: Deployment | Pod) => `${metadata?.namespace}/${metadata?.name}`;
   return [
-    ...deployments.map((each) => `Deployment ${full(each)}`),
+    ...deployments.map((each) => `Deployment ${nameOf(each)}`),
     ...nodes.map(({ metadata }) => `Node ${metadata?.name}`),
-    ...pods.map((each) => `Pod ${full(each)}`),
+    ...pods.map((each) => `Pod ${nameOf(each)}`),
   ];
 }
 

@@ -1,5 +1,14 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { fatalReason, isGated, isLive, isReady, moveOf, uidOf, unschedulable } from '../../observe/pods.ts';
+import {
+  fatalReason,
+  isGated,
+  isLive,
+  isReady,
+  moveOf,
+  nameOf,
+  uidOf,
+  unschedulable,
+} from '../../observe/pods.ts';
 import { type Group, type PodMove, podMovesOf } from '../../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 import { evictUngated } from '../ungated.ts';
@@ -86,9 +95,8 @@ function undoMove(
   if (successor !== undefined)
     return isReady(successor) ? DONE : { isDone: false, steps: [{ do: 'evict', pod: successor }] };
   const moveBack = returnMove(podMove);
-  const describeReturnedPods = live.find((pod) => moveOf(pod) === moveBack.id);
-  if (describeReturnedPods !== undefined)
-    return isReady(describeReturnedPods) || fatalReason(describeReturnedPods) || isQuiet ? DONE : WAIT;
+  const returned = live.find((pod) => moveOf(pod) === moveBack.id);
+  if (returned !== undefined) return isReady(returned) || fatalReason(returned) || isQuiet ? DONE : WAIT;
   const original = originalOf(group, podMove, live);
   if (original !== undefined && !isGated(original)) return DONE;
   const gatedSuccessor = original ?? live.find(isGated);
@@ -109,13 +117,12 @@ export function describeReturnedPods(pods: Iterable<Pod>, groups: readonly Group
   return [...pods].flatMap((pod) => {
     const podMove = byReturnId.get(moveOf(pod) ?? '');
     if (podMove === undefined) return [];
-    const { metadata, spec } = pod;
-    const name = `${metadata?.namespace}/${metadata?.name}`;
+    const { spec } = pod;
     const place = spec?.nodeName === podMove.from ? `back on ${podMove.from}` : `on ${spec?.nodeName}`;
     const where = spec?.nodeName === undefined ? 'nowhere' : place;
     const why = fatalReason(pod) ?? unschedulable(pod);
     const readiness = isReady(pod) ? '' : `, and not Ready${why === undefined ? '' : `: ${why}`}`;
-    return [`${name} did not become Ready on ${podMove.to}, and is ${where}${readiness}`];
+    return [`${nameOf(pod)} did not become Ready on ${podMove.to}, and is ${where}${readiness}`];
   });
 }
 
