@@ -201,7 +201,8 @@ export async function carriedOutSince(
     .where(
       matching(
         deploymentPlans,
-        { tenant, deployment }, // The index by time reads fewer rows.
+        { tenant, deployment },
+        // The index by time reads fewer rows.
         inArray(unindexed(deploymentPlans.state), ['applied', 'failed', 'rejected']),
         isNotNull(deploymentPlans.claim),
         gt(deploymentPlans.changedAt, time),
