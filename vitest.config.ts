@@ -25,10 +25,10 @@ const PROPERTIES = [
   'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds,room-brute-force}.test.ts',
   'test/solver/{exact,exact-listing,ilp,ilp-faults,pipeline,search,search-curve,selection}.test.ts',
   'test/solver/{agreement,communication,greedy,ilp-rules,reserve,shapes,solve-step,stay-price}.test.ts',
-  'test/solver/{earlier-plan,small-clusters,to-plan,type-limit}.test.ts',
+  'test/solver/{earlier-plan,highs,small-clusters,to-plan,type-limit}.test.ts',
   'test/solver/heuristic/machine.test.ts',
   'test/solver/side-rules/{proofs,side-counts,strategies}.test.ts',
-  'test/solver/policies/{optimum,policies}.test.ts',
+  'test/solver/policies/{optimum,policies,target}.test.ts',
   'test/server/{job-faults,server}.test.ts',
   'test/workloads/draw-workload.test.ts',
   'test/web/{report,routes}.test.ts',
@@ -39,7 +39,7 @@ const PROPERTIES = [
 ];
 /** These run with `test:properties`, too. */
 const SLOW_ON_CLOUDFLARE = [
-  'test/workers/{highs,identity,job-steps,sizes}.test.ts',
+  'test/workers/{highs,identity,job-steps,request-forms,sizes}.test.ts',
   'test/workers/cloudflare/rows-read.test.ts',
 ];
 
