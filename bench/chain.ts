@@ -1,8 +1,8 @@
 /** `npm run bench -- chain [NODES,…] [SEED] [SNAPSHOTS] [COLD_EVERY]`: plans from the last plan, beside cold ones. */
 import { startFrom } from '../src/model/options/from.ts';
 import type { Plan } from '../src/model/plan.ts';
-import { drawFleet, fleetSnapshot, hasRoom, type TestFleet, take } from '../test/generate/fleet.ts';
-import { type Random, random } from '../test/generate/random.ts';
+import { churn, drawFleet, fleetSnapshot, type TestFleet } from '../test/generate/fleet.ts';
+import { random } from '../test/generate/random.ts';
 import { strandingShare } from '../test/solver/kube-scheduler.ts';
 import { measure, printRow } from './fleets/measure.ts';
 
@@ -13,26 +13,6 @@ const [sizes = [30, 100, 650], [seed] = [101], [snapshots] = [50], [coldEvery] =
 const ORDERS = 5;
 const reserve = { rollouts: true, nodeLoss: true };
 const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / values.length;
-
-/** Changes 1 % of the pods. In turn, a pod ends, a workload gains one, and one is replaced on another node. */
-function churn({ machines, services }: TestFleet, draws: Random): void {
-  const pods = services.flatMap((service) => service.on.map(() => service));
-  for (let changed = 0; changed < pods.length / 100; ) {
-    const [service, target, kind] = [draws.pick(pods), draws.pick(machines), changed % 3];
-    const at = draws.int(0, service.on.length - 1);
-    const isAllowed =
-      service.rule === 'spread' ? target.zone === service.on[at].zone : !service.on.includes(target);
-    if (kind === 0 ? service.on.length === 1 : !isAllowed || !hasRoom(target, service)) continue;
-    // Scaling could break a spread.
-    if (service.isPinned || (kind < 2 && service.rule === 'spread')) continue;
-    if (kind !== 1) take(service.on.splice(at, 1)[0], service, -1);
-    if (kind !== 0) {
-      take(target, service, 1);
-      service.on.push(target);
-    }
-    changed += 1;
-  }
-}
 
 /** Of the earlier moves whose source still has such a pod, the share that the plan has too. */
 function keptShare({ services }: TestFleet, earlier: Plan, plan: Plan): number {

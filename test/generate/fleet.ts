@@ -105,6 +105,26 @@ function drawService(draws: Random, name: string, machines: Machine[], hasRules:
   return service;
 }
 
+/** Changes 1 % of the pods. In turn, a pod ends, a workload gains one, and one is replaced on another node. */
+export function churn({ machines, services }: TestFleet, draws: Random): void {
+  const pods = services.flatMap((service) => service.on.map(() => service));
+  for (let changed = 0; changed < pods.length / 100; ) {
+    const [service, target, kind] = [draws.pick(pods), draws.pick(machines), changed % 3];
+    const at = draws.int(0, service.on.length - 1);
+    const isAllowed =
+      service.rule === 'spread' ? target.zone === service.on[at].zone : !service.on.includes(target);
+    if (kind === 0 ? service.on.length === 1 : !isAllowed || !hasRoom(target, service)) continue;
+    // Scaling could break a spread.
+    if (service.isPinned || (kind < 2 && service.rule === 'spread')) continue;
+    if (kind !== 1) take(service.on.splice(at, 1)[0], service, -1);
+    if (kind !== 0) {
+      take(target, service, 1);
+      service.on.push(target);
+    }
+    changed += 1;
+  }
+}
+
 const nodeFields = ({ price, room }: MachineType, zone: number) => ({
   pricePerHour: price,
   allocatable: { cpu: `${room[0]}m`, memory: `${room[1]}Mi`, pods: room[2] },

@@ -6,8 +6,10 @@ import { readQuestion } from '../../src/model/read-question.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
+import { sum } from '../../src/solver/sum.ts';
 import { allFeatures } from '../generate/all-features.ts';
-import { drawFleet, fleetSnapshot } from '../generate/fleet.ts';
+import { churn, drawFleet, fleetSnapshot } from '../generate/fleet.ts';
+import { random } from '../generate/random.ts';
 
 const engine = createEngine(loadHighsNode);
 const reserve = { rollouts: true, nodeLoss: true };
@@ -42,6 +44,30 @@ test('a new pod on a node that the plan empties moves too, and the other moves s
   const plan = await planOf({ ...snapshot, workloads: [...snapshot.workloads, added] }, { reserve, from });
   expect(plan.slots.flatMap(({ emptied }) => emptied)).toContain(node);
   expect(routesOf(plan).intersection(routesOf(earlier)).size).toBeGreaterThan(0.9 * routesOf(earlier).size);
+});
+
+test('a tight cluster whose pods come and go keeps most moves, for a third of the work', async () => {
+  const [fleet, draws] = [drawFleet(100, 101, { hasRules: true }), random(101)];
+  const cold = await planOf(fleetSnapshot(fleet), { reserve });
+  const plans = [cold];
+  for (let turn = 0; turn < 12; turn++) {
+    churn(fleet, draws);
+    plans.push(await planOf(fleetSnapshot(fleet), { reserve, from: startFrom(plans[turn]) }));
+  }
+  expect(plans.filter(leavesEarlier).length).toBeLessThanOrEqual(2);
+  expect(sum(plans.slice(1).map(({ work }) => work))).toBeLessThan((12 * cold.work) / 3);
+  expect(sum(plans.map(({ cost }) => Number(cost.after))) / 13).toBeLessThan(1.01 * Number(cold.cost.after));
+});
+
+test('a cluster that has shrunk gives up a node, and keeps most moves', async () => {
+  const fleet = drawFleet(60, 3, { hasRules: true });
+  const before = await planOf(fleetSnapshot(fleet), { reserve });
+  const services = fleet.services.filter(({ isPinned }, i) => isPinned || i % 40 > 0);
+  const after = (age: number) =>
+    planOf(fleetSnapshot({ ...fleet, services }), { reserve, from: { ...startFrom(before), age } });
+  const [repaired, trimmed] = [await after(1), await after(2)];
+  expect(Number(trimmed.cost.after)).toBeLessThan(Number(repaired.cost.after));
+  expect(startFrom(trimmed).age).toBe(3);
 });
 
 test("a work limit, such as the agent's, does not force a full search", async () => {

@@ -43,11 +43,8 @@ export type From = z.infer<typeof From>;
 
 /** A plan is clearly better if its objective is lower by this many millionths. */
 export const CLEAR_GAIN_PPM = 7500;
-/**
- * How much the gap may grow without a search: these millionths, and a share of itself. Part of the growth is the bound's,
- * and where gaps are large, two full searches differ by as much.
- */
-const GROWTH = { ppm: 12_500, share: 0.1 };
+/** The millionths by which the gap may grow without a search. Further moves and the bound cause part of the growth. */
+const GROWTH_PPM = 20_000;
 /** Every plan of this age gets a full search. */
 const MOST_AGE = 20;
 /** A search that was cut short with less work says nothing about the gap that a full one reaches. */
@@ -55,7 +52,7 @@ const LEAST_WORK = 2_000_000;
 
 /** Whether a repaired plan with this gap is to be compared with the result of a full search. */
 export function needsFullSearch({ gapPpm = 0, age = 0 }: Pick<From, 'gapPpm' | 'age'>, gap: number): boolean {
-  return age >= MOST_AGE || gap * 1e6 > (1 + GROWTH.share) * gapPpm + GROWTH.ppm;
+  return age >= MOST_AGE || gap * 1e6 > gapPpm + GROWTH_PPM;
 }
 
 /** The parts of a plan that `startFrom` reads. */

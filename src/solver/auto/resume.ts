@@ -1,37 +1,40 @@
 /** The option `from`: keeps the moves of an earlier plan that still hold, and repairs the rest. */
 import { LIMITS } from '../../model/limits.ts';
-import { CLEAR_GAIN_PPM } from '../../model/options/from.ts';
+import { CLEAR_GAIN_PPM, needsFullSearch } from '../../model/options/from.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { endStateOf } from '../end-state.ts';
+import { endStateOf, spareNodes } from '../end-state.ts';
 import { type GroupMove, groupFinder, type IsFixed } from '../group-finder.ts';
 import { levelsOf, pinnedNodes } from '../levels.ts';
-import { rankOf } from '../objective.ts';
-import { hasReserve } from '../reserve/scenarios.ts';
-import { Rng } from '../rng.ts';
+import { rankOf, scoreOf } from '../objective.ts';
 import { rowsOf } from '../schedule.ts';
 import { ScheduleState } from '../state/schedule-state.ts';
 import { sum } from '../sum.ts';
 import type { Task } from '../task.ts';
+import type { Context } from './context.ts';
 import { schedule } from './pack.ts';
 import { Annealing } from './packing/anneal.ts';
 import { removeOverload } from './packing/node-search.ts';
-import { changeNodes, openKept } from './packing/open-close.ts';
-import { Packing } from './packing/packing.ts';
+import { changeNodes } from './packing/open-close.ts';
+import type { Packing } from './packing/packing.ts';
 import { replicasOf } from './packing/replicas.ts';
-import { guidingAlpha, offer, type State, withoutSurcharges } from './state.ts';
-import { Mending } from './swaps/mending.ts';
-import { Swaps } from './swaps/swaps.ts';
+import { gapOf, offer, type State, withoutSurcharges } from './state.ts';
+import { Adjustment } from './swaps/adjustment.ts';
+import { Fleets } from './swaps/fleets.ts';
 
 /** An earlier plan no longer fits if a smaller share of its moves holds. */
 const LEAST_HOLDING = 0.5;
-/** Of each level of the annealing. */
-const STEPS_PER_OVERLOAD = 100;
 /** In mean replicas. More of one resource does not make a node a worse fit. */
 const MUCH_ROOM = 10;
 /** Fewer moves alone are a poor reason to have another plan approved, so they count with this share of their price. */
 const SAVED_MOVE_SHARE = 0.25;
-/** Swaps that may mend the reserve before it gets more room. */
-const PATIENCE = 3000;
+/** Times that the reserve's room is gathered before it gets more, and the nodes that are then added one by one. */
+const GATHERINGS = 2;
+const MOST_ADDED = 4;
+/**
+ * Most attempts to trim a plan fail, so they are made at every second age, and before a full search. One may save
+ * `beyond` more than the gap has grown.
+ */
+const TRIM = { every: 2, leastGrowth: 0.007, beyond: 0.003 };
 
 /** Offers the repaired plan, if the earlier one still fits. */
 export function* resume(problem: Problem, state: State): Task<void> {
@@ -41,12 +44,9 @@ export function* resume(problem: Problem, state: State): Task<void> {
   yield 200 + problem.groups + problem.nodes + draft.asked + draft.changes;
   if (draft.moves < LEAST_HOLDING * from.moves.length) return;
   const replayed = draft.schedule();
-  const slots = Math.min(problem.maxSlots, draft.last + 1);
-  const options = { alpha: guidingAlpha(problem), evictions: 'chained', slots, heat: 1 } as const;
-  const packing = new Packing(problem, replicasOf(problem), new Rng(state.random), options, replayed);
-  const earlier = packing.node.slice();
+  const adjustment = new Adjustment(problem, state, replayed, draft.last);
+  const { packing } = adjustment;
   const [emptied, spare, pinned] = [new Set(from.emptied), new Set(from.spare), pinnedNodes(problem)];
-  openKept(packing);
   // A spare node serves the reserve best when it is empty, so the pods that have arrived there leave too.
   const refilled = packing.open.members.filter((n) => emptied.has(nodeNames[n]) || spare.has(nodeNames[n]));
   const stays = (node: number): boolean => pinned[node] === 1 || problem.kept[node] === 1;
@@ -58,27 +58,52 @@ export function* resume(problem: Problem, state: State): Task<void> {
     closed.flatMap((node) => packing.stayers[node]),
   );
   yield* changeNodes(packing, [], closed);
-  const [swaps, annealing] = [new Swaps(packing, earlier), new Annealing(packing, true)];
-  const overloaded = packing.overloaded.members.length;
-  yield* swaps.pack(STEPS_PER_OVERLOAD * overloaded, new Float64Array(problem.nodes), 0);
+  yield* adjustment.relieve();
   for (const [node, name] of nodeNames.entries())
     if (spare.has(name) && problem.reserve?.spareable[node]) packing.setOpen(node, true);
+  const annealing = new Annealing(packing, true);
   if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY))) return;
-  const mending = hasReserve(problem) && new Mending(problem, packing, swaps);
-  // Where swaps do not suffice, the end state adds spare nodes.
+  // A small node and a few swaps cost less than the spare nodes that the end state would add.
   function* secure(): Task<boolean> {
-    if (!mending) return true;
-    packing.commit();
-    mending.reset();
-    if (yield* mending.mend(PATIENCE)) yield* mending.restore(earlier);
-    else packing.rollBack(0);
-    yield mending.takeWork();
+    const unused = [...problem.price.keys()]
+      .filter((node) => problem.reserve?.spareable[node] && !packing.open.has(node))
+      .sort((a, b) => problem.price[a] - problem.price[b] || a - b);
+    if (yield* adjustment.secure(GATHERINGS)) return true;
+    for (const node of unused.slice(0, MOST_ADDED)) {
+      packing.setOpen(node, true);
+      if (yield* adjustment.secure(1)) break;
+    }
     return true;
   }
   yield* secure();
-  if (packing.node.every((node, replica) => node === earlier[replica]))
-    yield* offer(problem, state, replayed);
+  if (adjustment.isUnchanged) yield* offer(problem, state, replayed);
   else yield* schedule(state, packing, annealing, secure);
+}
+
+/** Tries to win back what the gap of the repaired plan has grown by, through a change of a few nodes. */
+export function* trim({ problem, model }: Context, state: State): Task<void> {
+  const { kept, best } = state;
+  const { from } = problem;
+  if (!kept || !from?.gapPpm) return;
+  const gap = gapOf(problem, { ...state, best: kept });
+  const growth = gap - from.gapPpm / 1e6;
+  if (growth < TRIM.leastGrowth || ((from.age ?? 0) % TRIM.every > 0 && !needsFullSearch(from, gap))) return;
+  const score = scoreOf(problem, kept);
+  const value = withoutSurcharges(problem, levelsOf(problem, score)[0]);
+  const adjustment = new Adjustment(problem, state, kept, score.slots);
+  const { packing } = adjustment;
+  for (const node of spareNodes(problem, kept) ?? []) packing.setOpen(node, true);
+  const [fleets, present] = [new Fleets(packing, model), [...packing.open.members]];
+  const fleet = fleets.roomiestNear(present, (growth / 2) * value, (growth + TRIM.beyond) * value);
+  yield 200 + problem.groups + problem.nodes + fleets.takeWork();
+  if (!fleet) return;
+  const closed = present.filter((node) => !fleet.includes(node));
+  const opened = fleet.filter((node) => !packing.open.has(node));
+  const secure = (): Task<boolean> => adjustment.secure(GATHERINGS);
+  if ((yield* changeNodes(packing, opened, closed)).length > 0) return;
+  if ((yield* adjustment.relieve()) && (yield* secure()))
+    yield* schedule(state, packing, new Annealing(packing, true), secure);
+  if (state.best !== best) state.kept = state.best;
 }
 
 /** Moves each replica to the node that it fills best, which leaves the reserve's room alone. */

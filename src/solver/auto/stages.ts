@@ -9,7 +9,7 @@ import { keepsLimit } from '../type-limit/choose.ts';
 import type { Context, StageEnd } from './context.ts';
 import { afterStage, isWorthMore } from './effort.ts';
 import { greedyPlan } from './greedy.ts';
-import { chosenPlan, resume } from './resume.ts';
+import { chosenPlan, resume, trim } from './resume.ts';
 import { gapOf, initialState, type State } from './state.ts';
 
 /** The state with the repaired earlier plan, or else the greedy one. No work limit may stop before that plan, so its work is charged afterwards. */
@@ -43,6 +43,7 @@ export async function* nextStage(context: Context, state: State): AsyncGenerator
   state.effort = afterStage(problem, state.effort, Math.ceil(spent) + work, before - gapOf(problem, state));
   const isFirstBound = state.phase === firstBound(context);
   if (isLast) endPhase(state);
+  if (isFirstBound) yield* trim(context, state);
   if (isFirstBound && state.kept && !isKeptGoodEnough(context, state)) yield* startOver(problem, state);
   return { isLast: isSettled(problem, state) || !skipUnwanted(context, state), work };
 }

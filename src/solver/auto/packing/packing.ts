@@ -140,6 +140,15 @@ export class Packing {
     );
   }
 
+  /** The mean replicas that fit on a node. */
+  roomOn(node: number): number {
+    const { requested, resources } = this.problem;
+    let room = Number.POSITIVE_INFINITY;
+    for (let k = 0; k < requested; k++)
+      room = Math.min(room, this.replicas.weight[k] * this.free[node * resources + k]);
+    return room;
+  }
+
   /** Work units spent since the last call. */
   takeWork(): number {
     const { draft } = this.witness;

@@ -21,6 +21,8 @@ interface Row {
 const SCATTER = 0.015;
 /** A new fleet has no node that costs more than this multiple of a random one, unless it is much better. */
 const SIZE_RANGE = 1.25;
+/** The fleets that `roomiestNear` draws, and how finely it compares their losses. */
+const NEAR = { draws: 400, step: 0.02, mostLosses: 6 };
 /** Evaluations of one node in one row per work unit. */
 const EVALUATIONS_PER_UNIT = 300;
 
@@ -171,6 +173,20 @@ export class Fleets {
       [fleet, cost, left] = [next, other, left - 1];
     }
     return fleet;
+  }
+
+  /** Of some fleets that differ by a few nodes and save from `least` to `most`, the one that covers most losses. */
+  roomiestNear(start: NodeSet, least: number, most: number): NodeSet | undefined {
+    const cost = this.costOf(start);
+    let [best, losses]: [NodeSet | undefined, number] = [undefined, 1];
+    for (let draw = 0; draw < NEAR.draws; draw++) {
+      const next = this.#neighbour(start);
+      const saving = cost - this.costOf(next);
+      this.#evaluations += 100 + 3 * next.length;
+      if (saving < least || saving > most) continue;
+      for (; losses < NEAR.mostLosses && this.covers(next, losses); losses += NEAR.step) best = next;
+    }
+    return best;
   }
 
   #neighbour(fleet: NodeSet): NodeSet {

@@ -144,22 +144,16 @@ class SwapSearch {
   /** Moves the replicas onto the fleet, with the free room gathered on the emptiest node of some locations. */
   *#pack(present: NodeSet, fleet: NodeSet, isFar: boolean): Task<boolean> {
     const packing = this.#packing;
-    const { random, problem, replicas, free } = packing;
+    const { random, problem, replicas } = packing;
     const closed = present.filter((node) => !fleet.includes(node));
     const opened = fleet.filter((node) => !packing.open.has(node));
-    const roomOn = (node: number): number =>
-      Math.min(
-        ...replicas.weight
-          .slice(0, problem.requested)
-          .map((each, k) => each * free[node * problem.resources + k]),
-      );
     // A node that comes back into use gets its own replicas back.
     const isReturning = (node: number): boolean =>
       opened.includes(node) && replicas.residents[node].length > 0;
     const emptiest = fleet
       .map((node) => ({
         node,
-        room: isReturning(node) ? roomOn(node) - replicas.residents[node].length : roomOn(node),
+        room: packing.roomOn(node) - (isReturning(node) ? replicas.residents[node].length : 0),
       }))
       .sort((a, b) => b.room - a.room || a.node - b.node);
     const pull = new Float64Array(problem.nodes);

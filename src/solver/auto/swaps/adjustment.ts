@@ -1,0 +1,73 @@
+import type { Problem, Schedule } from '../../../model/problem.ts';
+import { hasReserve } from '../../reserve/scenarios.ts';
+import { Rng } from '../../rng.ts';
+import type { Task } from '../../task.ts';
+import { openKept } from '../packing/open-close.ts';
+import { Packing } from '../packing/packing.ts';
+import { replicasOf } from '../packing/replicas.ts';
+import { guidingAlpha, type State } from '../state.ts';
+import { Mending } from './mending.ts';
+import { Swaps } from './swaps.ts';
+
+/** Of each level of the annealing. */
+const STEPS_PER_OVERLOAD = 100;
+/** Swaps that may mend the reserve before its room is gathered again. */
+const PATIENCE = 200;
+/** In moves: what it is worth to take one mean replica off a node that holds the reserve's room. */
+const PULL = 1.2;
+const GATHERING_LEVELS = 15;
+
+/** A packing that changes a schedule as little as it can: leaving a replica's place there counts as a further move. */
+export class Adjustment {
+  readonly packing: Packing;
+  readonly #earlier: Int32Array;
+  readonly #swaps: Swaps;
+  #mending: Mending | undefined;
+
+  constructor(problem: Problem, { random }: State, schedule: Schedule, slots: number) {
+    const most = Math.min(problem.maxSlots, slots + 1);
+    const options = { alpha: guidingAlpha(problem), evictions: 'chained', slots: most, heat: 1 } as const;
+    this.packing = new Packing(problem, replicasOf(problem), new Rng(random), options, schedule);
+    openKept(this.packing);
+    this.#earlier = this.packing.node.slice();
+    this.#swaps = new Swaps(this.packing, this.#earlier);
+  }
+
+  get isUnchanged(): boolean {
+    return this.packing.node.every((node, replica) => node === this.#earlier[replica]);
+  }
+
+  /** @returns whether swaps have removed all overload */
+  relieve(): Task<boolean> {
+    const { overloaded, problem } = this.packing;
+    return this.#swaps.pack(
+      STEPS_PER_OVERLOAD * overloaded.members.length,
+      new Float64Array(problem.nodes),
+      0,
+    );
+  }
+
+  /**
+   * Mends the reserve on the open nodes. Pods that come and go scatter its room, so after each failure that is gathered
+   * on the emptiest node of each location. @returns whether every scenario then succeeds
+   */
+  *secure(gatherings: number): Task<boolean> {
+    const { packing } = this;
+    const { problem, replicas, open, hosted } = packing;
+    if (!hasReserve(problem)) return true;
+    this.#mending ??= new Mending(problem, packing, this.#swaps);
+    for (let left = gatherings; ; left--) {
+      this.#mending.reset();
+      const isMended = yield* this.#mending.mend(PATIENCE);
+      yield this.#mending.takeWork();
+      if (isMended || left === 0) return isMended;
+      const pull = new Float64Array(problem.nodes);
+      const emptiest = open.members.filter((node) => hosted[node] > 0);
+      emptiest.sort((a, b) => packing.roomOn(b) - packing.roomOn(a) || a - b);
+      for (const [node] of Map.groupBy(emptiest, (node) => problem.location[node]).values())
+        pull[node] = PULL;
+      const mark = packing.mark();
+      if (!(yield* this.#swaps.pack(replicas.count, pull, GATHERING_LEVELS))) packing.rollBack(mark);
+    }
+  }
+}
