@@ -168,13 +168,23 @@ export interface Problem extends SideRules, Links {
   readonly from?: From | undefined;
   /** 1 for the nodes of `openable`, [node]. Only `auto` has it. */
   readonly isNew?: Uint8Array | undefined;
-  /** Makes the problem of the same request without `openable`. It has the same groups. */
-  readonly withoutNewNodes?: (() => Problem) | undefined;
+  /** Only `auto` has them. */
+  readonly lesser?: readonly LesserRequest[] | undefined;
   /**
    * A penalty, in money units, if no replica of the workload moves. Only `src/reasons/` sets it. `exact` and `ilp`
    * optimize for it; the other engines only add it to a plan's price.
    */
   readonly stayPrice?: { readonly workload: number; readonly price: number } | undefined;
+}
+
+/** The same request with less allowed. Its plans are plans of the whole request too. */
+export interface LesserRequest {
+  /** 1 for the nodes that it may not open, [node]. */
+  readonly closed: Uint8Array | undefined;
+  /** The nodes that it cannot empty. */
+  readonly staying: readonly number[];
+  digest(): Promise<string>;
+  problem(): Problem;
 }
 
 /** A limit on the latencies along several workloads. */

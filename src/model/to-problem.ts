@@ -96,7 +96,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     openable: undefined,
     stayPrice: undefined,
     isNew: undefined,
-    withoutNewNodes: undefined,
+    lesser: undefined,
     from: options.from,
     typeLimit: typeLimitOf(nodes, options),
     ...roomOf(snapshot, nodes, running, { groups, variants }, options),

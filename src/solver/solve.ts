@@ -24,8 +24,9 @@ import { billWarnings } from '../model/warnings/bill.ts';
 import { deviceWarnings } from '../model/warnings/devices.ts';
 import { stressWarnings } from '../model/warnings/stress.ts';
 import { warningsOf } from '../model/warnings/warnings.ts';
+import { remember } from './auto/floor.ts';
+import { MANY_REPLICAS, problemWithLesser } from './auto/lesser-requests.ts';
 import { earlierMovesIn } from './auto/resume.ts';
-import { catalogProblem, MANY_REPLICAS } from './auto/selection/catalog.ts';
 import { balanced } from './balance/balance.ts';
 import { billOfEnd, endStateOf, endStateWith, scoreOfEnd } from './end-state.ts';
 import type { Engine } from './highs.ts';
@@ -136,6 +137,8 @@ async function solveUnchecked(
   const shouldStop =
     onProgress && (async (run: Run) => (await onProgress(progressOf(problem, run))) === 'stop');
   const run = await runStrategy(problem, strategy, resolved.workLimit, engine, shouldStop);
+  if (problem.lesser && !run.isInterrupted && run.engineFailed === undefined)
+    remember(strategy, prepared.identity.questionDigest, problem, run.schedule, run.work);
   const canonical = prepared.canonical ?? canonicalWithPreferences(snapshot);
   if (run.isInterrupted) {
     prepared.resolved = { ...resolved, workLimit: run.work };
@@ -171,7 +174,7 @@ export async function prepare(
   const resolved = resolveOptions(canonical, options);
   const identity = await identityOf(canonical, resolved, solverVersion);
   const strategy = resolved.makeRoom ? noSearch : strategyFor(resolved.strategy);
-  return { canonical, resolved, identity, problem: problemOf(canonical, resolved), strategy };
+  return { canonical, resolved, identity, problem: problemOf(canonical, resolved, solverVersion), strategy };
 }
 
 async function identityOf(
@@ -187,8 +190,10 @@ async function identityOf(
   };
 }
 
-function problemOf(canonical: Snapshot, resolved: ResolvedOptions): Problem {
-  return (resolved.makeRoom ? roomProblem : catalogProblem)(canonical, resolved);
+function problemOf(canonical: Snapshot, resolved: ResolvedOptions, solverVersion: string): Problem {
+  return resolved.makeRoom
+    ? roomProblem(canonical, resolved)
+    : problemWithLesser(canonical, resolved, solverVersion);
 }
 
 /** Converts a finished run into an unchecked plan, with its warnings. */
@@ -272,7 +277,7 @@ function withNeededWitnesses(
 /** The empty plan, which is always valid. The bounds of a strategy whose plan was rejected are not trusted. */
 function emptyPlan(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, rejected: Violation[]): Plan {
   const canonical = canonicalWithPreferences(snapshot);
-  const problem = problemOf(canonical, resolved);
+  const problem = problemOf(canonical, resolved, plan.solverVersion);
   const { strategy, work, snapshotDigest, questionDigest, solverVersion } = plan;
   const bounds = trivialBounds(problem);
   const score = scoreOfEnd(problem, endStateWith(problem, EMPTY_SCHEDULE, []));

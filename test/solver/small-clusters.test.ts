@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DEFAULT_WORK_LIMIT, type Options, resolveOptions } from '../../src/model/options.ts';
+import { type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
@@ -15,7 +15,7 @@ import { Simulation } from '../../src/solver/reserve/simulation.ts';
 import { Rng } from '../../src/solver/rng.ts';
 import { runStrategy } from '../../src/solver/run-strategy.ts';
 import type { ScheduleRow } from '../../src/solver/schedule.ts';
-import { draft, prepare, solve } from '../../src/solver/solve.ts';
+import { solve } from '../../src/solver/solve.ts';
 import { drawFleet, fleetSnapshot } from '../generate/fleet.ts';
 
 const engine = createEngine(loadHighsNode);
@@ -113,26 +113,6 @@ test('swaps improve on a plan that packing alone leaves', async () => {
     return levelsOf(problem, scoreOf(problem, schedule))[0];
   };
   expect(await valueWith('bound', 'relax', 'swap')).toBeLessThan(await valueWith('bound', 'relax'));
-});
-
-test('the plan without new nodes is the floor, however poor the search with them', async () => {
-  const snapshot = fleetSnapshot(drawFleet(8, 1, { hasRules: true }));
-  const openable = [{ name: 'dear', count: 2, pricePerHour: 50, allocatable: { cpu: 8, memory: '32Gi' } }];
-  const strategy = pipelineOf(
-    PHASES.filter(({ name }) => ['bound', 'relax', 'pack', 'floor'].includes(name)).map((phase) => ({
-      ...phase,
-      share: (context, state) =>
-        context.problem.isNew && phase.name !== 'floor' ? 0 : phase.share(context, state),
-    })),
-  );
-  const valueWith = async (options: Options, workLimit = DEFAULT_WORK_LIMIT): Promise<number> => {
-    const prepared = await prepare(snapshot, { reserve, ...options }, 'test');
-    const run = await runStrategy(prepared.problem, strategy, workLimit, engine);
-    return Number(draft(prepared, run).objective.levels[0].value);
-  };
-  const fixed = await valueWith({});
-  expect(await valueWith({ openable }, 1)).toBeGreaterThan(fixed);
-  expect(await valueWith({ openable })).toBe(fixed);
 });
 
 test('a check warns of a plan whose reserve holds only in a favourable order', () => {

@@ -10,3 +10,8 @@ export function memoized<Key, Value>(compute: (key: Key) => Value): (key: Key) =
     return value as Value;
   };
 }
+
+/** Computes a value when it is first needed. */
+export function once<Value>(compute: () => Value): () => Value {
+  return memoized<void, Value>(compute);
+}

@@ -2,6 +2,7 @@ import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import type { Engine } from '../highs.ts';
 import { hasPlacementCosts } from '../levels.ts';
 import { hasFinalRules, withoutFinalRules } from '../objective.ts';
+import type { Strategy } from '../strategy.ts';
 import { type Cells, cellsOf } from './locations/cells.ts';
 import { type Replicas, replicasOf } from './packing/replicas.ts';
 import { relaxedModel, type SelectionModel, selectionModel } from './selection/master.ts';
@@ -14,16 +15,15 @@ export class Context {
   readonly engine: Engine;
   /** Whether to use up the work limit instead of ending when progress stalls. */
   readonly isExhaustive: boolean;
-  readonly phases: readonly PipelinePhase[];
+  readonly strategy: Pipeline;
   /** Whether `relaxed` made it. */
   isRelaxation = false;
   #model: SelectionModel | undefined;
   #replicas: Replicas | undefined;
-  #withoutNewNodes: Context | undefined;
   #cells: { readonly value: Cells | undefined } | undefined;
 
-  constructor(problem: Problem, engine: Engine, isExhaustive: boolean, phases: readonly PipelinePhase[]) {
-    this.phases = phases;
+  constructor(problem: Problem, engine: Engine, isExhaustive: boolean, strategy: Pipeline) {
+    this.strategy = strategy;
     this.problem = problem;
     this.engine = engine;
     this.isExhaustive = isExhaustive;
@@ -59,22 +59,19 @@ export class Context {
     return this.#cells.value;
   }
 
-  /** The same request without `openable`, at the default work limit. */
-  get withoutNewNodes(): Context {
-    const { problem, engine, phases } = this;
-    this.#withoutNewNodes ??= new Context(problem.withoutNewNodes?.() ?? problem, engine, false, phases);
-    return this.#withoutNewNodes;
-  }
-
   /** The same request without the final rules. @param lossCase keeps it from choosing nodes that are too large for them */
   relaxed(lossCase: number | undefined): Context {
-    const relaxed = new Context(withoutFinalRules(this.problem), this.engine, false, this.phases);
+    const relaxed = new Context(withoutFinalRules(this.problem), this.engine, false, this.strategy);
     relaxed.#model = relaxedModel(this.model, lossCase);
     relaxed.#replicas = this.replicas;
     relaxed.#cells = { value: this.cells };
     relaxed.isRelaxation = true;
     return relaxed;
   }
+}
+
+export interface Pipeline extends Strategy {
+  readonly phases: readonly PipelinePhase[];
 }
 
 export interface StageEnd {

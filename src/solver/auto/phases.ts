@@ -36,7 +36,7 @@ export const PHASES: readonly PipelinePhase[] = [
   { name: 'pack', share: SHARES.pack, stage: packStage },
   { name: 'swap', share: SHARES.swap, stage: swapStage },
   { name: 'search', share: SHARES.search, stage: searchStage },
-  // Prove, or else make sure that new nodes have done no harm.
+  // Prove, or else make sure that allowing more has done no harm.
   { name: 'enumerate', share: SHARES.enumerate, stage: enumerateStage, isBounding: true },
   prove(SHARES.proof),
   { name: 'floor', share: SHARES.floor, stage: floorStage },

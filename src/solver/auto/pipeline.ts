@@ -9,7 +9,7 @@ import { scoreOf } from '../objective.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import { keepsLimit } from '../type-limit/choose.ts';
 import { decode, encode } from './codec.ts';
-import { Context, type PipelinePhase, type StageEnd } from './context.ts';
+import { Context, type Pipeline, type PipelinePhase, type StageEnd } from './context.ts';
 import { PHASES } from './phases.ts';
 import { chosenPlan } from './resume.ts';
 import { nextStage, startState } from './stages.ts';
@@ -25,15 +25,17 @@ export const pipeline: Strategy = pipelineOf(PHASES);
 
 /** The pipeline with other phases, for measuring what each contributes. */
 export function pipelineOf(phases: readonly PipelinePhase[]): Strategy {
-  return {
+  const strategy: Pipeline = {
+    phases,
     name: 'auto',
     summary:
       'The default: selects nodes with a small integer program, packs them by local search, then tries to prove optimality.',
     pausesAnywhere: true,
     keepsReserve: true,
     start: (problem) => encode({ state: startState(problem), paid: 0, done: false } satisfies Checkpoint),
-    step: (...args) => step(phases, ...args),
+    step: (...args) => step(strategy, ...args),
   };
+  return strategy;
 }
 
 interface Checkpoint {
@@ -47,7 +49,7 @@ interface Checkpoint {
 const paused = new WeakMap<Uint8Array, Run>();
 
 async function step(
-  phases: readonly PipelinePhase[],
+  strategy: Pipeline,
   problem: Problem,
   bytes: Uint8Array,
   work: number,
@@ -59,7 +61,7 @@ async function step(
   const isSame = known?.context.problem === problem && known.context.engine === engine;
   const run = isSame
     ? known
-    : new Run(new Context(problem, engine, workLimit !== DEFAULT_WORK_LIMIT, phases), decode(bytes));
+    : new Run(new Context(problem, engine, workLimit !== DEFAULT_WORK_LIMIT, strategy), decode(bytes));
   const spent = await run.advance(work);
   const after = encode(run.checkpoint);
   const { state, done } = run.checkpoint;
@@ -127,6 +129,5 @@ function copy(state: State): State {
     cuts: [...state.cuts],
     attempts: state.attempts.map((attempts) => ({ ...attempts })),
     relaxed: state.relaxed && copy(state.relaxed),
-    floor: state.floor && copy(state.floor),
   };
 }

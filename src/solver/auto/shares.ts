@@ -60,7 +60,7 @@ export const SHARES = {
       ? ALWAYS
       : 0,
   proof: ({ problem }, state) => proofShare(problem, state),
-  floor: ({ problem }) => (problem.withoutNewNodes ? ALWAYS : 0),
+  floor: ({ problem }) => (problem.lesser?.length ? ALWAYS : 0),
   furtherSwaps: ({ problem, isExhaustive }, state) =>
     isExhaustive && swapWork(problem) > 0 && state.effort.idle < SWAPS.patience ? ALWAYS : 0,
   furtherProof: ({ problem, isExhaustive }, state) =>

@@ -25,7 +25,8 @@ export function startState(problem: Problem): State {
 
 /** Runs the next stage on the state. Here `isLast` means that the whole pipeline is over. */
 export async function* nextStage(context: Context, state: State): AsyncGenerator<number, StageEnd, void> {
-  const { problem, phases } = context;
+  const { problem } = context;
+  const { phases } = context.strategy;
   yield state.owed;
   state.owed = 0;
   if (!skipUnwanted(context, state)) return { isLast: true };
@@ -57,8 +58,8 @@ function* startOver(problem: Problem, state: State): Task<void> {
   yield* greedyPlan(problem, state);
 }
 
-function firstBound({ phases }: Context): number {
-  return phases.findIndex(({ name }) => name === 'bound');
+function firstBound({ strategy }: Context): number {
+  return strategy.phases.findIndex(({ name }) => name === 'bound');
 }
 
 /** Where moves weigh nothing, a proved price leaves the tie between plans to be broken. */
@@ -76,7 +77,8 @@ function isKeptGoodEnough(context: Context, state: State): boolean {
 
 /** @returns whether a phase is left */
 function skipUnwanted(context: Context, state: State): boolean {
-  const { problem, phases } = context;
+  const { problem } = context;
+  const { phases } = context.strategy;
   const gap = gapOf(problem, state);
   if (isKeptGoodEnough(context, state)) return false;
   // Such a plan only suggests the types for the next search (`type-limit`), which also takes over the bound.

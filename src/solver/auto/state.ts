@@ -3,6 +3,7 @@ import { endStateOf, scoreOfEnd } from '../end-state.ts';
 import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
 import { hasFinalRules, isPreferred, rankOf, scoreOf, withinFinalRules } from '../objective.ts';
 import { seedOf } from '../rng.ts';
+import type { Run } from '../run-strategy.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Task } from '../task.ts';
 import { budgetFor, type Effort } from './effort.ts';
@@ -42,8 +43,8 @@ export interface State {
   kept?: Schedule;
   /** Moves onto a choice of nodes with too many types. They are not packed, and only suggest the types to keep. */
   mix?: Schedule | undefined;
-  /** The pipeline on the problem without new nodes. */
-  floor?: State | undefined;
+  /** The lesser request whose turn it is, the work units paid for it, and its run. */
+  floor?: { readonly index: number; readonly paid: number; readonly run?: Run | undefined } | undefined;
   /** What the phase `swap` has learned. */
   swaps?: SwapMemory | undefined;
   /** The pipeline on the problem without its final rules. */

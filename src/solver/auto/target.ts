@@ -102,12 +102,12 @@ function* solveMaster(
   const factor = isBrief ? FINAL_RULES.selectionWork : Math.min(4, 1 + attempts.idle);
   const work = (selectionWork(problem) * factor) / (pool ? 4 : 1);
   const { losses = FINAL_RULES.firstLosses } = attempts;
-  let opensNone = doubtsCatalog(problem, state, pool);
+  let closed = doubtedNodes(problem, state, pool);
   for (;;) {
     const goal: Goal = {
       alpha,
       pool,
-      opensNone,
+      closed,
       restrictions: {
         least,
         margin,
@@ -121,7 +121,7 @@ function* solveMaster(
       : selectAmongCases(model, goal, state.cuts, cutoff, work);
     if (point) evenOutZones(model, [...state.cuts, ...guesses], point);
     if (point || !isComplete) return point;
-    if (opensNone) opensNone = false;
+    if (closed) closed = undefined;
     else if (guesses.length > 0) guesses = [];
     else if (attempts.margin === 0) break;
     else attempts.margin = narrower(attempts.margin, isBrief);
@@ -147,9 +147,10 @@ function guessesFor(
 }
 
 /** A catalogue's cheapest mix of types may be one that the rules cannot fill, while today's nodes evidently work. */
-function doubtsCatalog(problem: Problem, state: State, pool: Pool | undefined): boolean {
-  if (pool || !hasFinalRules(problem) || hasFixedFleet(problem)) return false;
-  return gapOf(problem, state) > FINAL_RULES.catalogDoubtGap && inTurn(VARIATION.opensNone, state.stages);
+function doubtedNodes(problem: Problem, state: State, pool: Pool | undefined): Uint8Array | undefined {
+  if (pool || !hasFinalRules(problem) || hasFixedFleet(problem)) return undefined;
+  const isDoubted = gapOf(problem, state) > FINAL_RULES.catalogDoubtGap;
+  return isDoubted && inTurn(VARIATION.opensNone, state.stages) ? problem.isNew : undefined;
 }
 
 function narrower(margin: number, isBrief = false): number {

@@ -2,7 +2,6 @@ import { LIMITS } from '../../../model/limits.ts';
 import { isCatalog, type OpenablePool, openedName } from '../../../model/options/openable.ts';
 import type { ResolvedOptions } from '../../../model/options.ts';
 import type { Problem } from '../../../model/problem.ts';
-import { totalReplicas } from '../../../model/replicas/placement.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { toProblem } from '../../../model/to-problem.ts';
 import { complete } from '../../task.ts';
@@ -11,25 +10,17 @@ import { sum } from './node-classes.ts';
 
 /** New nodes up to which all are listed; in a larger catalogue, this many are shared out among all pools. */
 const LISTED_ANYWAY = 1000;
-/** The canonical snapshot is a quarter of a run's memory, so a run with more replicas does not hold on to it. */
-export const MANY_REPLICAS = 10_000;
 
 /**
  * The problem of a request that may open nodes. Of a large catalogue it lists a few nodes per pool, and more of the types
  * that the relaxation would open. Bounds still count every node (`Problem.unlisted`).
  */
 export function catalogProblem(snapshot: Snapshot, options: ResolvedOptions): Problem {
-  const { openable, ...fixed } = options;
+  const { openable } = options;
   if (!openable || options.strategy !== 'auto') return toProblem(snapshot, options);
   const problem = listedProblem(snapshot, options, openable);
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
-  // A surcharge depends on the prices of all nodes, so the two objectives could not be compared.
-  const hasFloor = problem.surcharge === 0 && totalReplicas(snapshot.workloads) <= MANY_REPLICAS;
-  return {
-    ...problem,
-    isNew: Uint8Array.from(problem.nodeNames, (name) => Number(!existing.has(name))),
-    withoutNewNodes: hasFloor ? toProblem.bind(undefined, snapshot, fixed) : undefined,
-  };
+  return { ...problem, isNew: Uint8Array.from(problem.nodeNames, (name) => Number(!existing.has(name))) };
 }
 
 function listedProblem(

@@ -75,8 +75,8 @@ export interface Goal {
   readonly pool?: Pool | undefined;
   /** Limits the program to the plans of one case. */
   readonly loss?: LossCase | undefined;
-  /** Whether to choose only among the nodes that exist. */
-  readonly opensNone?: boolean;
+  /** 1 for the new nodes that may not be chosen, [node]. */
+  readonly closed?: Uint8Array | undefined;
   readonly restrictions?: {
     /** Nodes of each column that must stay. */
     readonly least: readonly number[];
@@ -135,9 +135,8 @@ export class Master {
     const prices = columns.map(({ nodes }) => problem.price[nodes[0]]);
     this.scale = sum(prices) / prices.length || 1;
     const most = columns.map((column) => (restrictions ? column.listed : column.most));
-    for (const [c, column] of goal.opensNone ? columns.entries() : [])
-      if (column.nodes.every((node) => problem.isNew?.[node]))
-        most[c] = restrictions?.least[c] ?? column.least;
+    for (const [c, column] of goal.closed ? columns.entries() : [])
+      if (column.nodes.every((node) => goal.closed?.[node])) most[c] = restrictions?.least[c] ?? column.least;
     for (const c of loss?.unused ?? []) most[c] = restrictions?.least[c] ?? 0;
     this.#bill = new BillColumns(pool ? pricedOnly(model.fleet, pool) : model.fleet, this.scale);
     const inPool = new Set(pool?.columns ?? columns.keys());

@@ -1,0 +1,80 @@
+/** The requests that allow less than a given one. The phase `floor` makes sure that none of them has a better plan. */
+import { questionDigestOf } from '../../model/canonical.ts';
+import { poolNameOf } from '../../model/options/openable.ts';
+import { forbiddenRestarts } from '../../model/options/restarts.ts';
+import { defaultAlpha, type Options, type ResolvedOptions, resolveOptions } from '../../model/options.ts';
+import type { LesserRequest, Problem } from '../../model/problem.ts';
+import { totalReplicas } from '../../model/replicas/placement.ts';
+import { type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { once } from '../../model/values/memoized.ts';
+import { catalogProblem } from './selection/catalog.ts';
+
+/** The canonical snapshot is a quarter of a run's memory, so a run with more replicas does not hold on to it. */
+export const MANY_REPLICAS = 10_000;
+
+/** The problem of a request, with its lesser requests. @param snapshot in canonical form */
+export function problemWithLesser(
+  snapshot: Snapshot,
+  options: ResolvedOptions,
+  solverVersion: string,
+): Problem {
+  const problem = catalogProblem(snapshot, options);
+  // A surcharge depends on the prices of all nodes, so the objectives could not be compared.
+  if (
+    options.strategy !== 'auto' ||
+    problem.surcharge > 0 ||
+    totalReplicas(snapshot.workloads) > MANY_REPLICAS
+  )
+    return problem;
+  const lesser = withdrawals(options).flatMap((withdrawn): LesserRequest | [] => {
+    const pools = new Set({ ...options, ...withdrawn }.openable?.map(({ name }) => name));
+    const closed = problem.isNew?.map((isNew, node) =>
+      pools.has(poolNameOf(problem.nodeNames[node])) ? 0 : isNew,
+    );
+    const staying = nodesOfForbidden(snapshot, problem, { ...options, ...withdrawn });
+    if (!withdrawn.openable && staying.length === 0) return [];
+    const resolved = once(() => resolveOptions(snapshot, { ...asAlone(snapshot, options), ...withdrawn }));
+    return {
+      closed,
+      staying,
+      digest: once(() => questionDigestOf(JSON.stringify(snapshot), resolved(), solverVersion)),
+      problem: once(() => problemWithLesser(snapshot, resolved(), solverVersion)),
+    };
+  });
+  return { ...problem, lesser };
+}
+
+type Withdrawal = Pick<Options, 'allowRecreate' | 'restarts'> & Pick<ResolvedOptions, 'openable'>;
+
+/** A step back in the order of a report, which is no spot nodes or else fewer restarts, and no new nodes at all. */
+function withdrawals({
+  openable = [],
+  typesPerGroup,
+  allowRecreate,
+  restarts,
+}: ResolvedOptions): Withdrawal[] {
+  const noNodes = openable.length > 0 ? [{ openable: [] }] : [];
+  const onDemand = openable.filter(({ capacityType }) => capacityType !== 'spot');
+  // Under a limit on types, the search ends with its own choice of them, and could not adopt another.
+  if (typesPerGroup || (onDemand.length === 0 && openable.length > 0)) return noNodes;
+  if (onDemand.length < openable.length) return [{ openable: onDemand }, ...noNodes];
+  if (allowRecreate) return [{ allowRecreate: false }, ...noNodes];
+  return restarts ? [{ restarts: 'none' }, ...noNodes] : noNodes;
+}
+
+/** The nodes of the replicas that may move in the problem, but may not restart under these options. */
+function nodesOfForbidden(snapshot: Snapshot, problem: Problem, options: Withdrawal): number[] {
+  const { groupNode, groupMovable, groupWorkload, workloadNames } = problem;
+  const forbidden = new Set(snapshot.workloads.filter(forbiddenRestarts(snapshot, options)).map(workloadKey));
+  const isForbidden = (group: number): boolean => forbidden.has(workloadNames[groupWorkload[group]]);
+  return [...new Set(groupNode.filter((_, group) => groupMovable[group] && isForbidden(group)))];
+}
+
+/** The options without what only this request has. The default price of a move depends on what is allowed. */
+function asAlone(snapshot: Snapshot, resolved: ResolvedOptions): Options {
+  const { from: _, workLimit: __, savingCurve: ___, ...options } = resolved;
+  const { objective, openable } = options;
+  const isDefault =
+    'alpha' in objective && objective.alpha === defaultAlpha(snapshot, options, Boolean(openable));
+  return isDefault ? { ...options, objective: { kind: 'weighted' } } : options;
+}
