@@ -3,7 +3,7 @@ import { aboutReason, REASON_CODES } from '../../src/kubernetes/pins/reasons.ts'
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
-import type { Blocker, Effects, Report, Step, StepId } from '../../src/planning/report/format.ts';
+import type { Blocker, Effects, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
@@ -20,7 +20,7 @@ import {
   someOf,
 } from '../../src/planning/report/wording.ts';
 import { CHANGE, WHAT_IF } from '../../src/planning/what-if.ts';
-import { labelled } from './layout.ts';
+import { labelled, withValues } from './layout.ts';
 
 export const SCREEN_LINES = 24;
 /** Lines that risks leave to the advice below them. */
@@ -29,6 +29,8 @@ const ADVICE_LINES = 7;
 const MOVES_SHOWN = 3;
 /** Longer texts are cut. */
 const LINES_PER_TEXT = 3;
+/** Where the flags of a step begin. Longer ones get a line of their own. */
+const FLAGS_COLUMN = 51;
 
 export interface ScreenLine {
   readonly text: string;
@@ -232,60 +234,30 @@ function namesOf({ workloads, nodes }: Blocker): string {
   return someOf(workloads.length > 0 ? workloads : nodes, 30);
 }
 
-/** Titles that would leave the flags no room. */
-const TITLES: Partial<Record<StepId, string>> = { 'replicated-restarts': 'Restart replicas' };
-
-/** The steps that save, after an empty line. Each row adds to those above it. */
+/** The steps that save, after an empty line. Each names only the flags and catches that it adds. */
 function stepsTable({ steps, currency }: Report, width: number, room: number): string[] {
   const saving = steps.slice(1).filter(({ status }) => status === 'saves');
   const last = saving.at(-1)?.monthlySaving;
   if (!last) return [];
+  const adds = saving.map((step) => `+${roughly(addedBy(steps, step) ?? '0')}`);
+  const digits = Math.max(...adds.map(({ length }) => length));
   const rows = saving.map((step, i) => {
     const previous = saving[i - 1] ?? steps[0];
-    const given = flagsWithValues(previous);
-    return {
-      title: `  ${TITLES[step.id] ?? step.title}`,
-      adds: `+${roughly(addedBy(steps, step) ?? '0')}`,
-      catches: catchesOf(step, previous.effects),
-      flags: flagsWithValues(step).filter((flag) => !given.includes(flag)),
-    };
+    const label = `  ${adds[i].padStart(digits)}  `;
+    const text = [step.title, catchesOf(step, previous.effects).join(', ')].filter(Boolean).join(': ');
+    const given = withValues(previous.flags);
+    const flags = withValues(step.flags)
+      .filter((flag) => !given.includes(flag))
+      .join(' ');
+    if (FLAGS_COLUMN + flags.length > width)
+      return [...wrapped(text, width, label), ...wrapped(flags, width, ' '.repeat(label.length))];
+    const [first, ...rest] = wrapped(text, FLAGS_COLUMN - 2, label);
+    return [first.padEnd(FLAGS_COLUMN) + flags, ...rest];
   });
-  const head = {
-    title: `Save up to ${roughly(last)} ${currency}`,
-    adds: 'Adds',
-    catches: ['Catch'],
-    flags: [rows.length > 1 ? 'Add, with those above' : 'Add'],
-  };
-  const all = [head, ...rows];
-  const widest = (texts: string[]): number => Math.max(...texts.map(({ length }) => length));
-  const titleWidth = widest(all.map(({ title }) => title));
-  const addsWidth = widest(all.map(({ adds }) => adds));
-  const catchWidth = widest(all.flatMap(({ catches }) => catches));
-  const flagWidth = width - titleWidth - addsWidth - catchWidth - 6;
-  const [heading, ...lines] = all.map(({ title, adds, catches, flags }) => {
-    const left = `${title.padEnd(titleWidth)}  ${adds.padStart(addsWidth)}  `;
-    if (flagWidth < widest(all.flatMap((row) => row.flags)))
-      return [
-        left.trimEnd(),
-        ...(title === head.title ? [] : wrapped([...catches, flags.join(' ')].join('; '), width, '    ')),
-      ];
-    const cells = flags.join(' ').length <= flagWidth ? [flags.join(' ')] : flags;
-    return Array.from({ length: Math.max(catches.length, cells.length) }, (_, i) =>
-      `${i === 0 ? left : ' '.repeat(left.length)}${(catches[i] ?? '').padEnd(catchWidth)}  ${cells[i] ?? ''}`.trimEnd(),
-    );
-  });
-  return [
-    '',
-    ...heading,
-    ...fitted(lines, room - 2, (count) => `  ${counted(count, 'more steps')}: -o wide`),
-  ];
-}
-
-function flagsWithValues({ flags }: Step): string[] {
-  return flags
-    .join(' ')
-    .split(/ (?=--)/)
-    .filter(Boolean);
+  const how = rows.length > 1 ? 'these steps, each added to those above' : 'this step';
+  const heading = wrapped(`Save up to ${roughly(last)} ${currency} a month with ${how}:`, width);
+  const rest = (count: number): string => `  ${counted(count, 'more steps')}: -o wide`;
+  return ['', ...heading, ...fitted(rows, room - 1 - heading.length, rest)];
 }
 
 /** What a step's plan does that the plan before it does not, or does less. */

@@ -22,12 +22,18 @@ export function condensed(warnings: readonly ReportWarning[]): string[] {
   return sameWarnings(warnings, 70).map(({ message }) => message);
 }
 
+/** Joins each flag with its value, so that no line ends between them. */
+export function withValues(words: readonly string[]): string[] {
+  const isValue = (i: number): boolean => /^-./.test(words[i - 1]) && /^[^-]/.test(words[i] ?? '');
+  return words.flatMap((word, i) => (isValue(i) ? [] : isValue(i + 1) ? `${word} ${words[i + 1]}` : word));
+}
+
 /** A command that can be pasted into a shell, continued over lines where it is too wide. */
 export function shellCommand(words: readonly string[], width: number): string {
   const isWindows = process.platform === 'win32';
   const quoted = (word: string): string => (isWindows ? `"${word}"` : `'${word.replaceAll("'", "'\\''")}'`);
   const lines = [' '];
-  for (const word of words.map((each) => (/^[\w@%+=:,./-]+$/.test(each) ? each : quoted(each)))) {
+  for (const word of withValues(words.map((each) => (/^[\w@%+=:,./-]+$/.test(each) ? each : quoted(each))))) {
     if (!isWindows && `${lines.at(-1)} ${word} \\`.length > width) lines.push('   ');
     lines[lines.length - 1] += ` ${word}`;
   }

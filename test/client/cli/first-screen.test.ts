@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { run } from '../../../client/run.ts';
-import { condensed } from '../../../client/terminal/layout.ts';
+import { condensed, shellCommand } from '../../../client/terminal/layout.ts';
 import { random } from '../../generate/random.ts';
 import { budget, controller, deployment, list, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { big, harness, NO_RESERVE, priced, REGION, small, TYPE, web } from './harness.ts';
@@ -168,4 +168,20 @@ test.each(['summary', 'wide'])('a chosen step that saves nothing is named in the
     'No further saving found: Restart replicated workloads; Allow restarts',
   );
   expect((await restow(...argv, '--steps', 'right-size')).text).toMatch(/Right-size requests.*Supply 7 days/);
+});
+
+test('a step is one row, whose catches read as one text beside its flags', async () => {
+  const dump = file(list(big, small, statefulSet('db', ['big'], scratch)));
+  expect(await screenOf(dump, ...NO_RESERVE)).toMatch(
+    /^Save up to 7,300 USD a month with this step:\n {2}\+6,570 {2}Allow restarts: 1 pod briefly down, emptyDir data lost\n +--allow-recreate --unpin empty-dir\n/m,
+  );
+  expect(await screenOf(file(list(big, small, statefulSet('db', ['big']))), ...NO_RESERVE)).toMatch(
+    /^ {2}\+6,570 {2}Allow restarts: 1 pod briefly down +--allow-recreate$/m,
+  );
+});
+
+test('a long command keeps each flag on the line of its value', () => {
+  expect(shellCommand(['restow', 'plan', 'my dump.json', '--spot', '--out', 'plan.json'], 46)).toBe(
+    "  restow plan 'my dump.json' --spot \\\n    --out plan.json",
+  );
 });
