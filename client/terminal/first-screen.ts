@@ -1,8 +1,8 @@
 /** A report on one screen: the bill and the saving, what the plan does and risks, and what else is possible. */
-import { aboutReason, REASON_CODES } from '../../src/kubernetes/pins/reasons.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
+import { causeText } from '../../src/planning/report/blockers.ts';
 import type { Blocker, Effects, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
@@ -209,29 +209,33 @@ function blockerLines(report: Report, width: number, room: number): string[] {
     .sort((a, b) => Number(b.alone?.monthlyCost) - Number(a.alone?.monthlyCost));
   if (best) {
     const restarts = best.flags.includes('--allow-recreate') ? ', and allow restarts' : '';
-    return wrapped(
-      `Blocked by ${namesOf(best)} (${best.cause}): ${best.remedy}${restarts}. That ${freesText(best, currency)}.`,
-      width,
-    );
+    const names = someOf(subjectsOf(best), 30);
+    const remedy = `${sentence(best.remedy + restarts)} That ${freesText(best, currency)}.`;
+    return labelled('', `Blocked by ${names}: ${causeText(best)} ${remedy}`, width, 0).split('\n');
   }
   const isStuck = removed.length === 0 && !steps.some(({ status }) => status === 'saves');
   if (!isStuck || blockers.length === 0) return [];
-  const causes = blockers.map((blocker) => {
-    const pin = blocker.workloads.length > 0 && REASON_CODES.find((code) => code === blocker.cause);
-    return wrapped(
-      `${namesOf(blocker)}: ${pin ? aboutReason(pin) : sentence(blocker.remedy)}`,
+  // A workload may have several causes, and is listed once with all of them.
+  const holds = blockers.flatMap((blocker) => subjectsOf(blocker).map((name) => ({ name, blocker })));
+  const causes = Map.groupBy(
+    Map.groupBy(holds, ({ name }) => name),
+    ([, own]) => own.map(({ blocker }) => causeText(blocker)).join(' '),
+  );
+  const lines = Array.from(causes, ([text, same]) =>
+    wrapped(
+      `${someOf(
+        same.map(([name]) => name),
+        30,
+      )}: ${text}`,
       width,
       '  - ',
-    );
-  });
-  return [
-    'What cannot move:',
-    ...fitted(causes, room - 1, (count) => `  - ${counted(count, 'more causes')}: -o wide`),
-  ];
+    ),
+  );
+  return ['What cannot move:', ...fitted(lines, room - 1, (count) => `  - ${count} more: -o wide`)];
 }
 
-function namesOf({ workloads, nodes }: Blocker): string {
-  return someOf(workloads.length > 0 ? workloads : nodes, 30);
+function subjectsOf({ workloads, nodes }: Blocker): string[] {
+  return workloads.length > 0 ? workloads : nodes;
 }
 
 /** The steps that save, after an empty line. Each names only the flags and catches that it adds. */

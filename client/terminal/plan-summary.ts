@@ -3,6 +3,7 @@
 import { isItemized } from '../../src/model/bill/statement.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
+import { causeText } from '../../src/planning/report/blockers.ts';
 import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { LEFT_TO_KARPENTER } from '../../src/planning/report/left-to-karpenter.ts';
@@ -168,7 +169,7 @@ function blockerText(blocker: Blocker, currency: string): string {
   const names = someOf(workloads.length > 0 ? workloads : nodes, ALL);
   const kept = `${counted(nodes.length, 'nodes')} (${roughly(monthlyCost)} ${currency} a month) kept${workloads.length > 0 ? ' by' : ':'} ${names}`;
   const frees = freesText(blocker, currency);
-  return `${kept} (${cause}). Remedy: ${remedyText(blocker)}${frees && `. That ${frees}`}`;
+  return `${kept} (${cause}). ${causeText(blocker)} Remedy: ${remedyText(blocker)}${frees && `. That ${frees}`}`;
 }
 
 /** One line for each node that stays. */

@@ -1,4 +1,4 @@
-import { REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
+import { aboutReason, REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
 import {
   forbiddenRestarts,
   isReplicatedOnly,
@@ -14,13 +14,24 @@ import { hostsOf } from '../hosts.ts';
 import type { Blocker } from './format.ts';
 import { monthlyAmount, sumOfPrices } from './wording.ts';
 
-const REMEDIES: Readonly<Record<string, string>> = {
-  unsupported: 'run the pods under a Deployment or StatefulSet that apply can move',
-  'local-data': 'move the local volumes to network storage',
-  'node-not-ready': 'repair or delete the nodes',
-  'node-kept': 'remove the annotation that protects the node',
-  pinned: 'set movable to true',
+/** The causes that are no pin of a pod. A node's protection has the code of a pin, but another remedy. */
+const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {
+  recreate: { about: 'It must stop before its replacement starts.' },
+  unsupported: {
+    about: 'Restow cannot move pods of its controller.',
+    remedy: 'run the pods under a Deployment or StatefulSet',
+  },
+  'local-data': { about: 'It holds a local volume.', remedy: 'move the local volumes to network storage' },
+  'node-not-ready': { about: 'It is not Ready.', remedy: 'repair or delete the nodes' },
+  'node-kept': { about: 'The node is protected.', remedy: 'remove the annotation that protects the node' },
+  pinned: { about: 'The snapshot pins it.', remedy: 'set movable to true' },
 };
+
+/** A blocker's cause as a sentence about one of its workloads, or nodes. Empty for the cause of a later release. */
+export function causeText({ cause }: Blocker): string {
+  const pin = REASON_CODES.find((code) => code === cause);
+  return CAUSES[cause]?.about ?? (pin ? aboutReason(pin) : '');
+}
 
 /** `apply` cannot move these pods, or the pin is often a fact, so no flag is suggested. */
 const NOT_SUGGESTED: readonly string[] = ['job', 'owner-unknown', 'volume-other'];
@@ -45,7 +56,7 @@ export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
         cause === 'recreate'
           ? restartRemedy(snapshot, workloads, plan)
           : {
-              remedy: REMEDIES[cause] ?? remedyFor(cause as ReasonCode),
+              remedy: CAUSES[cause]?.remedy ?? remedyFor(cause as ReasonCode),
               flags: flagsFor(cause, workloads, plan),
             };
       const lifted = remedy.flags.includes('--allow-recreate') ? [cause, 'recreate'] : [cause];

@@ -185,3 +185,16 @@ test('a long command keeps each flag on the line of its value', () => {
     "  restow plan 'my dump.json' --spot \\\n    --out plan.json",
   );
 });
+
+test('a workload with several causes is listed once, and a cause is never only a code', async () => {
+  const master = priced('master', 1, { labels: { 'node-role.kubernetes.io/control-plane': '' } });
+  const local = { spec: { volumes: [{ name: 'data', hostPath: { path: '/data' } }] } };
+  const stuck = await screenOf(file(list(master, big, pod('agent', 'big', local), pod('bare', 'big'))));
+  expect(stuck.match(/shop\/agent/g)).toHaveLength(1);
+  expect(stuck).toMatch(
+    /agent: It has no controller.* It uses a\s+hostPath.*shop\/bare: It has no controller/s,
+  );
+  expect((await restow('plan', file(list(big, small, pod('bare', 'big'))))).text).toContain(
+    'Blocked by shop/bare: It has no controller to create a replacement pod. Run these pods under a Deployment. That frees at most 1 node',
+  );
+});

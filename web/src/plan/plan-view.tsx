@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { causeText } from '../../../src/planning/report/blockers.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import {
   findingsOf,
@@ -169,7 +170,10 @@ export function PlanView({
                   <>
                     {remedyText(blocker, report.reader)}
                     {blocker.alone && `. That ${freesText(blocker, currency)}.`}
-                    <p class="muted">{someOf(blocker.workloads, 80)}</p>
+                    <p class="muted">
+                      {someOf(blocker.workloads.length > 0 ? blocker.workloads : blocker.nodes, 80)}:{' '}
+                      {causeText(blocker)}
+                    </p>
                   </>
                 ),
               }}
