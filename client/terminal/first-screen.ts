@@ -12,6 +12,7 @@ import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
   details,
   freesText,
+  isManifestChange,
   pendingLines,
   proofText,
   requestedText,
@@ -19,14 +20,13 @@ import {
   sentence,
   someOf,
 } from '../../src/planning/report/wording.ts';
-import { CHANGE, WHAT_IF } from '../../src/planning/what-if.ts';
 import { labelled, withValues } from './layout.ts';
 
 export const SCREEN_LINES = 24;
 /** Lines that risks leave to the advice below them. */
 const ADVICE_LINES = 7;
-/** A plan with more moves lists none. */
-const MOVES_SHOWN = 3;
+/** More moves, or places of added workloads, are not listed. */
+const ITEMS_SHOWN = 3;
 /** Longer texts are cut. */
 const LINES_PER_TEXT = 3;
 /** Where the flags of a step begin. Longer ones get a line of their own. */
@@ -65,10 +65,7 @@ function fitted<Line>(
 export function screenTop(report: Report, width: number, room = SCREEN_LINES): ScreenLine[] {
   const { plan, risks = [] } = report;
   const indented = (text: string): string[] => wrapped(text, width, '  ');
-  const changes = report.warnings.filter(({ code, subject }) => code === WHAT_IF && subject === CHANGE);
-  const places = plan.options.makeRoom
-    ? [...changes.map(({ message }) => message), ...pendingLines(plan, 30)]
-    : [];
+  const places = plan.options.makeRoom ? placesOf(report) : [];
   const [headline, action, ...facts] = factsOf(report, width);
   const lines = [
     ...wrapped(headline, width),
@@ -85,9 +82,21 @@ export function screenTop(report: Report, width: number, room = SCREEN_LINES): S
   const moves = plan.slots
     .flatMap((slot) => slot.moves)
     .map(({ workload, from, to }) => `${workload}: ${from} → ${to}`);
-  const listed = moves.length <= MOVES_SHOWN ? moves.flatMap((text) => wrapped(text, width, '    ')) : [];
+  const listed = moves.length <= ITEMS_SHOWN ? moves.flatMap((text) => wrapped(text, width, '    ')) : [];
   if (listed.length + warnings.flat().length <= left) lines.push(...listed);
   return [...[...lines, ...others].map((text) => ({ text })), ...fitted(warnings, left, rest, 1)];
+}
+
+/** What finds no room comes first, since the end of the list may be cut. */
+function placesOf({ plan, room, warnings }: Report): string[] {
+  const changes = warnings.filter(isManifestChange).map(({ message }) => message);
+  const pending = pendingLines(plan, 30);
+  const unplaced = pending.splice(0, plan.room?.unplaced.length);
+  const { workloads = [] } = room ?? {};
+  if (workloads.length <= ITEMS_SHOWN) return [...unplaced, ...changes, ...pending];
+  const pods = (side: 'before' | 'after'): number => workloads.reduce((sum, one) => sum + one[side].pods, 0);
+  const total = `${workloads.length} workloads: ${counted(pods('before'), 'pods')} today → ${pods('after')}`;
+  return [`The manifests have ${total}.`, ...unplaced, ...changes];
 }
 
 /** The headline, what the plan does, and further facts. One that does not apply is empty. */
@@ -127,11 +136,13 @@ function actionText({ plan, cluster, nodes: all }: Report, width: number): strin
     new Set(plan.slots.flatMap(({ moves }) => moves.map((move) => `${move.workload} ${move.replica}`))).size,
     'pods',
   );
+  const kinds = all.flatMap(({ outcome, instanceType }) => (outcome === 'added' && instanceType) || []);
+  const types = kinds.length > 0 ? ` (${someOf([...new Set(kinds)], 30)})` : '';
   const isMoving = plan.slots.length > 0;
   const worded = (names: string): string => {
     const nodes = [
       removed.length > 0 && `remove ${removed.length} of ${counted(cluster.before.nodes, 'nodes')}${names}`,
-      added > 0 && `add ${removed.length > 0 ? added : counted(added, 'nodes')}`,
+      added > 0 && (removed.length > 0 ? `add ${added}` : `add ${counted(added, 'nodes')}${types}`),
     ]
       .filter(Boolean)
       .join(' and ');

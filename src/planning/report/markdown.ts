@@ -206,7 +206,7 @@ export function markdownReport(report: Report): string {
     ),
     section(
       'Why nodes stay',
-      having('kept').map(({ name, reason = '' }) => {
+      (plan.options.makeRoom ? [] : having('kept')).map(({ name, reason = '' }) => {
         const found = searched.get(name)?.map(({ message }) => message) ?? [];
         return `- ${code(name)}: ${(found.length > 0 ? found : [reason]).map(code).join('; ')}`;
       }),

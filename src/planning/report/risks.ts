@@ -9,12 +9,12 @@ import { oversized } from '../../model/warnings/units.ts';
 import { ownerKey } from '../rebind.ts';
 import type { Solved } from '../solve-request.ts';
 import { byProtection, isProtectionWarning, movedUnprotected, ofMoved } from '../unprotected.ts';
-import { CHANGE, WHAT_IF } from '../what-if.ts';
+import { WHAT_IF } from '../what-if.ts';
 import { TIGHT_PACKING } from './advice.ts';
 import type { Effects, GroupChange, Report, ReportWarning, Risk, StepId } from './format.ts';
 import { failingText } from './resilience.ts';
 import { STEPS, wipingMoves } from './step-rules.ts';
-import { isLikelyMistake, sameWarnings, someOf } from './wording.ts';
+import { isLikelyMistake, isManifestChange, sameWarnings, someOf } from './wording.ts';
 
 /** Characters for the names in one risk. */
 const NAMES = 30;
@@ -112,10 +112,9 @@ export function risksOf(
     pricePerHour === undefined ? name : [],
   );
   const relevant = ofMoved(warnings, plan).filter(
-    ({ code, subject }) =>
-      !(INFORMATIVE.has(code) || REWORDED.has(code) || isProtectionWarning({ code })) &&
-      !(code === WHAT_IF && subject === CHANGE) &&
-      !(OF_MOVES.has(code) && plan.slots.length === 0),
+    (one) =>
+      !(INFORMATIVE.has(one.code) || REWORDED.has(one.code) || isProtectionWarning(one)) &&
+      !(isManifestChange(one) || (OF_MOVES.has(one.code) && plan.slots.length === 0)),
   );
   const isGrave = (one: ReportWarning): boolean => one.code === WHAT_IF || isLikelyMistake(one);
   const mistakes = warnings.filter((one) => isLikelyMistake(one) && !isOfPendingPod(one, solved));

@@ -6,6 +6,7 @@ import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
+import { CHANGE, WHAT_IF } from '../what-if.ts';
 import type {
   Blocker,
   GroupChange,
@@ -183,7 +184,9 @@ export function status({ status, objective, binding, options, cost, violations =
 /** The status of a plan for a saving, without the terms of the optimizer. */
 export function proofText(plan: Plan): string {
   const { options, objective, violations = [] } = plan;
-  if (options.makeRoom || violations.length > 0) return status(plan);
+  const isDone = objective.moves === 0 && !plan.opened?.length && !plan.room?.unplaced.length;
+  if (violations.length > 0) return status(plan);
+  if (options.makeRoom) return isDone ? "checked against the scheduler's rules" : status(plan);
   const open = plan.status === 'optimal' ? undefined : objective.levels.find(({ gap }) => Number(gap) > 0);
   const scope = `for these ${options.openable ? 'node types' : 'nodes'} and settings`;
   if (!open) return `checked, and proved the best plan ${scope}`;
@@ -296,12 +299,18 @@ export function pendingLines({ room }: Plan, characters = 200): string[] {
   ];
 }
 
+/** What added manifests change. The report has it among its warnings, but it is no cause for concern. */
+export function isManifestChange({ code, subject }: ReportWarning): boolean {
+  return code === WHAT_IF && subject === CHANGE;
+}
+
 /** The lists that the views show last, without the empty ones. */
 export function findingsOf({ plan, warnings }: Report): { title: string; messages: string[] }[] {
   return Object.entries({
     'Rules this plan breaks': plan.violations ?? [],
     'Unmet demands': [...(plan.unmet ?? []), ...(plan.unreached ?? [])],
-    Warnings: warnings,
+    Warnings: warnings.filter((each) => !isManifestChange(each)),
+    'What the manifests change': warnings.filter(isManifestChange),
     'Rules already broken': plan.inherited,
     'Pending pods': pendingLines(plan).map((message) => ({ message })),
     'Pending pods that would fit': ((!plan.room && plan.wouldFit) || []).map(({ workload, node }) => ({

@@ -198,3 +198,26 @@ test('a workload with several causes is listed once, and a cause is never only a
     'Blocked by shop/bare: It has no controller to create a replacement pod. Run these pods under a Deployment. That frees at most 1 node',
   );
 });
+
+test('of many added workloads, the screen names those that find no room', async () => {
+  const manifest = (name: string, cpu: string) => ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name },
+    spec: {
+      selector: { matchLabels: { app: name } },
+      template: { metadata: { labels: { app: name } }, ...asking({ cpu }) },
+    },
+  });
+  const seven = [...'abcdefg'].map((name) => manifest(name, '10m'));
+  const add = (...more: object[]) => [file(list(big, small)), '--add', file(list(...seven, ...(more as [])))];
+  expect(await screenOf(...add(manifest('huge', '9000')))).toContain(
+    'The manifests have 8 workloads: 0 pods today → 8.\n  default/huge: no room for 1 pod',
+  );
+  expect(await screenOf(...add())).toMatch(
+    /→ 7\.\n(.* is new.*\n){4} {2}3 more with -o wide\n.*\n {2}Checked against the scheduler's rules/,
+  );
+  const { out } = await restow('plan', ...add(), '-o', 'markdown');
+  expect(out).toContain('What the manifests change (7)');
+  expect(out).not.toMatch(/Why nodes stay|Warnings[^<]*<\/summary>[^<]*is new/);
+});
