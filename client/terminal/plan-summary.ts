@@ -19,7 +19,7 @@ import {
   groupChangeText,
   groupTitle,
   hasEstimatedTraffic,
-  pendingLines,
+  isLikelyMistake,
   percent,
   remedyText,
   requestChangeText,
@@ -78,7 +78,6 @@ export function planSummary(report: Report, width: number): string {
       ['Groups', groupChangesText(report.groupChanges)],
       ['Moves', plan.slots.length > 0 && disruption(plan)],
       ['GPUs', gpuText(cluster)],
-      ...pendingLines(plan, ALL).map((text, i): Line => [i === 0 ? 'Pending' : '', text]),
       ...cautions.map(({ message }): Line => ['Caution', message]),
       ['Room', !plan.options.makeRoom && resilienceText(report.resilience, ALL)],
       ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
@@ -92,7 +91,13 @@ export function planSummary(report: Report, width: number): string {
     ],
     width,
   );
-  return [`${labelled('', headline, width, 0)}\n`, head, groupTable(report), planDetails(plan)].join('\n');
+  const warnings = plan.warnings.filter((each) => each.code !== 'conversion' && !isLikelyMistake(each));
+  return [
+    `${labelled('', headline, width, 0)}\n`,
+    head,
+    groupTable(report),
+    planDetails({ ...plan, warnings }),
+  ].join('\n');
 }
 
 function groupChangesText(changes: readonly GroupChange[] = []): string {

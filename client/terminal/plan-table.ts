@@ -179,7 +179,7 @@ function pending(plan: Plan): string[] {
   if (room)
     return listed(
       'Pending pods',
-      pendingLines(plan).map((message) => ({ message })),
+      pendingLines(plan, Number.POSITIVE_INFINITY).map((message) => ({ message })),
     );
   if (wouldFit.length === 0) return [];
   const places = wouldFit.map(({ workload, node }) => `  ${workload} on ${node}`);

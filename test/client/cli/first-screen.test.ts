@@ -221,3 +221,11 @@ test('of many added workloads, the screen names those that find no room', async 
   expect(out).toContain('What the manifests change (7)');
   expect(out).not.toMatch(/Why nodes stay|Warnings[^<]*<\/summary>[^<]*is new/);
 });
+
+test('-o wide says each warning and pending pod once', async () => {
+  const waiting = pod('huge', undefined, { ...asking({ cpu: '500' }), status: { phase: 'Pending' } });
+  const dump = file(list(big, small, deployment('cache', ['big'], scratch), waiting));
+  const { text, err } = await restow('plan', dump, '-o', 'wide');
+  for (const part of ['Its pods may move', 'no room for 1 pod', 'A bare number'])
+    expect(`${text} ${err}`.split(part), part).toHaveLength(2);
+});
