@@ -178,11 +178,12 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
   const wrong = note(faults.length > 0 && `Already wrong: ${faults.join('; ')}.`);
   const steps = ifRoom(stepsTable(report, width, left));
   const fruitless = requestedInVain(report).flatMap(note);
+  const costs = [report.resilience.monthlyCost, ...report.steps.map(({ reserveCost }) => reserveCost)];
+  const isReserved = report.nodesToRemove.length === 0 && costs.some((cost) => Number(cost) > 0);
+  const reserve = note(isReserved && `The reserve ${reserveCostText(report)}.`);
   const offer = note(report.roomOffer !== undefined && `${roomOfferText(report)}.`);
   const moves = note(report.moreMoves !== undefined && sentence(moreMovesText(report)));
   const blocker = ifRoom(blockerLines(report, width, left));
-  const isReserved = report.nodesToRemove.length === 0 && Number(report.resilience.monthlyCost) > 0;
-  const reserve = note(isReserved && `The reserve ${reserveCostText(report)}.`);
   const mix = note(report.freeMix !== undefined && sentence(freeMixText(report)));
   return [
     ...steps,

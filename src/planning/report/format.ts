@@ -200,6 +200,9 @@ const Step = z
     flags: z.array(z.string()).describe('Arguments to add to `restow plan`.'),
     options: StepRequest,
     effects: Effects.optional(),
+    reserveCost: Amount.optional().describe(
+      'For the step that `next` recommends: what its reserve costs a month.',
+    ),
     groupChanges,
     changes: z
       .array(RequestChange)

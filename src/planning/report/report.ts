@@ -22,7 +22,13 @@ import { freeMix, freeMixText } from './free-mix.ts';
 import { leftToKarpenter } from './left-to-karpenter.ts';
 import { moreMoves, moreMovesText } from './move-price.ts';
 import { clusterOf, reportNodes, withOtherResources } from './nodes.ts';
-import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
+import {
+  planWithoutReserve,
+  reserveCostText,
+  resilienceReport,
+  resilienceText,
+  withReserveCost,
+} from './resilience.ts';
 import { effectsOf, risksOf } from './risks.ts';
 import { gpuText, roomOf, roomOffer, roomOfferText } from './room.ts';
 import { setbackWarnings } from './setbacks.ts';
@@ -64,7 +70,7 @@ export async function completeReport(
   onStep?: (step: Step) => void,
 ): Promise<Report> {
   if (first.plan.options.makeRoom) return reportOn(first);
-  const steps = await furtherSteps(first, solve, onStep);
+  const steps = await withReserveCost(first, await furtherSteps(first, solve, onStep), solve);
   const unreserved = await planWithoutReserve(first, solve);
   const types = steps.find(({ id, monthlyCost }) => id === 'instance-types' && monthlyCost !== undefined);
   const withTypes = {
@@ -150,7 +156,7 @@ export function reportOn(
     next: nextOf({ plan, steps, warnings, ...room }, snapshot),
     nodesToRemove: nodesToRemove(plan),
     ...groups,
-    facts: factsOf(plan, resilience, others, gpuText(cluster)),
+    facts: factsOf(plan, { resilience, steps }, others, gpuText(cluster)),
     caveats: [...caveatsOf(plan, unpriced, warnings), ...(isTight ? [TIGHT_PACKING] : [])],
     warnings,
     risks: risksOf({ request, plan }, { warnings, resilience, ...groups, isTight }),
@@ -214,11 +220,11 @@ function warningsOf(request: PlanRequest, plan: Plan): ReportWarning[] {
 
 function factsOf(
   plan: Plan,
-  resilience: Report['resilience'],
+  { resilience, steps }: Pick<Report, 'resilience' | 'steps'>,
   others: Pick<Report, 'moreMoves' | 'freeMix'>,
   gpus: string,
 ): string[] {
-  const cost = reserveCostText({ resilience, currency: plan.cost.currency });
+  const cost = reserveCostText({ resilience, steps, currency: plan.cost.currency });
   return [
     status(plan),
     ...(plan.stoppedBy === 'stopped' ? ['the search was stopped; this is its best plan'] : []),

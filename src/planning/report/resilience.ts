@@ -3,10 +3,11 @@ import { billOf } from '../../model/bill/statement.ts';
 import { type Resilience, resilienceOf } from '../../model/check/resilience.ts';
 import { maxBigint } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
+import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import { counted } from '../../model/values/counted.ts';
 import { ownerKey } from '../rebind.ts';
-import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
-import type { Report } from './format.ts';
+import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
+import type { Report, Step } from './format.ts';
 import { briefly } from './steps.ts';
 import { monthlyAmount, roughly, signedMoney, someOf } from './wording.ts';
 
@@ -32,6 +33,23 @@ export async function planWithoutReserve(solved: Solved, solve: Solve): Promise<
   return (await solveWithinLimits({ snapshot, options: { ...options, reserve: 'none' } }, solve)).plan;
 }
 
+function extraCost(plan: Plan, unreserved: Plan): string {
+  return monthlyAmount(
+    maxBigint(signedMoney(billOf(plan).after) - signedMoney(billOf(unreserved).after), 0n),
+  );
+}
+
+/** A reserve that costs an empty plan nothing may still hold back the step that is recommended in its place. */
+export async function withReserveCost(first: Solved, steps: Step[], solve: Solve): Promise<Step[]> {
+  const step = steps.find(({ status }) => status === 'saves');
+  const { plan, options = {} } = step ?? {};
+  if (!plan || options.rightSize || nodesToRemove(first.plan).length > 0) return steps;
+  const free = await planWithoutReserve({ request: withPermissions(first.request, options), plan }, solve);
+  return steps.map((each) =>
+    each === step && free ? { ...each, reserveCost: extraCost(plan, free) } : each,
+  );
+}
+
 export function resilienceReport({ request, plan }: Solved, unreserved?: Plan): Report['resilience'] {
   const { before, after } = resilienceOf(request.snapshot, plan);
   const counts = (part: keyof Resilience) => ({
@@ -40,12 +58,11 @@ export function resilienceReport({ request, plan }: Solved, unreserved?: Plan): 
     total: after[part].total,
     ...(after[part].failing.length > 0 && { examples: after[part].failing.slice(0, EXAMPLES) }),
   });
-  const extra = unreserved && signedMoney(billOf(plan).after) - signedMoney(billOf(unreserved).after);
   return {
     rollouts: counts('rollouts'),
     nodeLoss: counts('nodeLoss'),
     scaleUp: counts('scaleUp'),
-    ...(extra !== undefined && { monthlyCost: monthlyAmount(maxBigint(extra, 0n)) }),
+    ...(unreserved && { monthlyCost: extraCost(plan, unreserved) }),
   };
 }
 
@@ -109,8 +126,15 @@ function onOneNode(nodes: Report['nodes']): string[] {
     .map(([owner]) => owner);
 }
 
-export function reserveCostText({ resilience, currency }: Pick<Report, 'resilience' | 'currency'>): string {
+export function reserveCostText({
+  resilience,
+  currency,
+  steps,
+}: Pick<Report, 'resilience' | 'currency' | 'steps'>): string {
   const { monthlyCost } = resilience;
   if (monthlyCost === undefined) return '';
-  return `costs ${roughly(monthlyCost)} ${currency} a month; --reserve none plans without it`;
+  const ofStep = steps.map(({ title, reserveCost }) =>
+    reserveCost ? `, and ${roughly(reserveCost)} with the step "${title}"` : '',
+  );
+  return `costs ${roughly(monthlyCost)} ${currency} a month${ofStep.join('')}; --reserve none plans without it`;
 }

@@ -229,3 +229,16 @@ test('-o wide says each warning and pending pod once', async () => {
   for (const part of ['Its pods may move', 'no room for 1 pod', 'A bare number'])
     expect(`${text} ${err}`.split(part), part).toHaveLength(2);
 });
+
+test('the reserve is priced for the step that the report recommends', async () => {
+  const names = ['a', 'b', 'c'];
+  const dump = file(
+    list(
+      names.map((name) => priced(name, 1)),
+      ...names.map((name) => statefulSet(name, [name])),
+    ),
+  );
+  expect((await withReserve('plan', dump)).text).toContain(
+    'The reserve costs 0 USD a month, and 730 with the step "Allow restarts"; --reserve none plans without it.',
+  );
+});
