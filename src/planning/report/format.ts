@@ -274,6 +274,10 @@ const Risk = z
     source: z
       .enum(['plan', 'input'])
       .describe('`plan`: the plan does it. `input`: it makes the figures doubtful.'),
+    subjects: z
+      .array(z.string())
+      .optional()
+      .describe('The workloads, nodes or groups that it concerns. `message` may name only the first.'),
     message: z.string(),
   })
   .meta({ id: 'ReportRisk' });

@@ -73,19 +73,26 @@ function ownersOf(moves: readonly Move[]): string[] {
   return [...new Set(moves.map(({ workload }) => ownerKey(workload)))];
 }
 
-/** Such as `4 pods of media/thumbnails lose their data.` */
-function podsThat(moves: readonly Move[], one: string, several: string): string {
-  const owners = ownersOf(moves);
-  const [pods, what] = [counted(moves.length, 'pods'), moves.length === 1 ? one : several];
-  return owners.length === 1
-    ? `${pods} of ${owners[0]} ${what}.`
-    : `${pods} ${what}: ${someOf(owners, NAMES)}.`;
+type Entry = readonly [code: string, message: string | false, subjects?: string[]];
+
+/** A risk of some workloads, nodes or groups. Without any, there is none. */
+function concerning(code: string, subjects: string[], worded: (names: string) => string): Entry {
+  return [code, subjects.length > 0 && worded(someOf(subjects, NAMES)), subjects];
 }
 
-type Entry = readonly [code: string, message: string | false];
+/** Such as `4 pods of media/thumbnails lose their data.` */
+function podsThat(code: string, moves: readonly Move[], one: string, several: string): Entry {
+  const owners = ownersOf(moves);
+  const [pods, what] = [counted(moves.length, 'pods'), moves.length === 1 ? one : several];
+  return concerning(code, owners, (names) =>
+    owners.length === 1 ? `${pods} of ${names} ${what}.` : `${pods} ${what}: ${names}.`,
+  );
+}
 
 function from(source: Risk['source'], entries: readonly Entry[]): Risk[] {
-  return entries.flatMap(([code, message]) => (message ? [{ code, source, message }] : []));
+  return entries.flatMap(([code, message, subjects]) =>
+    message ? { code, source, ...(subjects && { subjects }), message } : [],
+  );
 }
 
 function entriesOf(warnings: readonly ReportWarning[]): Entry[] {
@@ -134,11 +141,11 @@ export function risksOf(
     ...from('plan', [lowerMinimums(groupChanges), ...harms(solved)]),
     ...from('input', [
       ...entriesOf(mistakes),
-      [
+      concerning(
         'no-price',
-        unpriced.length > 0 &&
-          `No price for ${someOf(unpriced, NAMES)}. Such nodes count as free, so the plan may fill them.`,
-      ],
+        unpriced,
+        (names) => `No price for ${names}. Such nodes count as free, so the plan may fill them.`,
+      ),
     ]),
     ...from('plan', [
       ...(['nodeLoss', 'rollouts', 'scaleUp'] as const).map((part): Entry => {
@@ -149,14 +156,14 @@ export function risksOf(
             `Afterwards, ${failingText(resilience, part)}${before > 0 ? `, up from ${before}` : ''}.`,
         ];
       }),
-      ...byProtection(movedUnprotected(snapshot.alternatives?.unprotected, plan)).map(
-        ([protection, names]): Entry => ['unprotected', `${someOf(names, NAMES)} ${LACKS[protection]}.`],
+      ...byProtection(movedUnprotected(snapshot.alternatives?.unprotected, plan)).map(([protection, all]) =>
+        concerning('unprotected', all, (names) => `${names} ${LACKS[protection]}.`),
       ),
       ['tight-packing', isTight && TIGHT_PACKING],
       ...[...(plan.unmet ?? []), ...(plan.unreached ?? [])].map(({ message }): Entry => ['unmet', message]),
       ...Array.from(SETBACKS, ([code, worded]): Entry => {
         const names = warnings.flatMap((one) => (one.code === code ? (one.workloads ?? one.subject) : []));
-        return [code, names.length > 0 && worded(someOf(names, NAMES))];
+        return concerning(code, names, worded);
       }),
     ]),
     ...from('input', entriesOf(relevant.filter((one) => !isGrave(one) && !isSetback(one)))),
@@ -183,24 +190,16 @@ function harms(solved: Solved): Entry[] {
   const whose = plan.options.restarts === 'evictable' ? ['any', 'any'] : ['its', 'their'];
   const stopping = movesOf(plan).filter(({ mode }) => mode === 'recreate');
   return [
-    [
-      'empty-dir',
-      wiping.length > 0 &&
-        podsThat(wiping, `loses ${whose[0]} emptyDir data`, `lose ${whose[1]} emptyDir data`),
-    ],
+    podsThat('empty-dir', wiping, `loses ${whose[0]} emptyDir data`, `lose ${whose[1]} emptyDir data`),
     [
       'empty-dir',
       hasUnnamed(snapshot.warnings ?? [], 'empty-dir') &&
         plan.slots.length > 0 &&
         'Further moved pods may lose emptyDir data.',
     ],
-    [
-      'downtime',
-      stopping.length > 0 &&
-        (isReplicatedOnly(plan.options)
-          ? podsThat(stopping, 'restarts', 'restart, one replica of a workload at a time')
-          : podsThat(stopping, 'is briefly down', 'are briefly down')),
-    ],
+    isReplicatedOnly(plan.options)
+      ? podsThat('downtime', stopping, 'restarts', 'restart, one replica of a workload at a time')
+      : podsThat('downtime', stopping, 'is briefly down', 'are briefly down'),
     ['arm', usesArm && 'Pods move to Arm nodes, where an image without an arm64 build does not start.'],
     ['spot', usesSpot && 'Pods move to spot nodes, which the cloud can reclaim within minutes.'],
   ];

@@ -242,3 +242,14 @@ test('the reserve is priced for the step that the report recommends', async () =
     'The reserve costs 0 USD a month, and 730 with the step "Allow restarts"; --reserve none plans without it.',
   );
 });
+
+test('a risk holds every name that its message cuts', async () => {
+  const names = ['first-long-workload', 'second-long-workload'];
+  const { risks } = await report(
+    file(list(big, small, ...names.map((name) => deployment(name, ['big'], scratch)))),
+  );
+  expect(risks?.[0]).toMatchObject({
+    message: '2 pods lose their emptyDir data: shop/first-long-workload and 1 more.',
+    subjects: names.map((name) => `shop/${name}`),
+  });
+});

@@ -1,7 +1,7 @@
-import type { JSX } from 'preact';
+import type { ComponentChild, JSX } from 'preact';
 import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import { counted } from '../../../src/model/values/counted.ts';
-import type { Report } from '../../../src/planning/report/format.ts';
+import type { Report, Risk } from '../../../src/planning/report/format.ts';
 import { inWordsOf } from '../../../src/planning/report/reader.ts';
 import { existingFaults } from '../../../src/planning/report/resilience.ts';
 import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
@@ -23,10 +23,21 @@ export interface SummaryProps {
   onMakeRoom?: (offer: NonNullable<Report['roomOffer']>) => void;
 }
 
+/** A message that names only some of its subjects opens to show all. */
+function riskItem({ message, subjects = [] }: Risk): ComponentChild {
+  if (subjects.length < 2 || subjects.every((name) => message.includes(name))) return message;
+  return (
+    <details>
+      <summary>{message}</summary>
+      {subjects.join(', ')}
+    </details>
+  );
+}
+
 export function Summary({ report, hidesNext, onMakeRoom }: SummaryProps & { report: Report }): JSX.Element {
   const { headline, plan, facts, next, roomOffer, reader } = report;
   // A report of an earlier release has only caveats.
-  const risks = report.risks?.map(({ message }) => message) ?? report.caveats;
+  const risks = report.risks?.map(riskItem) ?? report.caveats;
   const assumptions = report.risks ? assumptionsOf(plan) : [];
   const faults = existingFaults(report);
   return (

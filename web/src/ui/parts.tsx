@@ -68,13 +68,19 @@ function useFirst<T>(items: readonly T[], initial: number): [T[], ComponentChild
   return [items.slice(0, count), more];
 }
 
-export function List({ items, initial = 5 }: { items: readonly string[]; initial?: number }): JSX.Element {
+export function List({
+  items,
+  initial = 5,
+}: {
+  items: readonly ComponentChildren[];
+  initial?: number;
+}): JSX.Element {
   const [shown, more] = useFirst(items, initial);
   return (
     <div>
       <ul>
-        {shown.map((text) => (
-          <li key={text}>{text}</li>
+        {shown.map((item, i) => (
+          <li key={i}>{item}</li>
         ))}
       </ul>
       {more}
