@@ -18,6 +18,11 @@ test.each([
   expect(inWordsOf(undefined, text)).toBe(text);
 });
 
+test.each(['page', 'agent'] as const)('wording a text twice for the %s changes nothing', (reader) => {
+  const once = inWordsOf(reader, 'a command (--open), -o patches, --catalog FILE, --unpin job or --alpha 1');
+  expect(inWordsOf(reader, once)).toBe(once);
+});
+
 test("the agent's report advises its own settings, and the page its controls", async () => {
   const stuck = await report(
     file(list(big, small, statefulSet('db', ['big']), statefulSet('cache', ['small']))),

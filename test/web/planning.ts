@@ -168,7 +168,7 @@ export const planning: Cases = {
     await see(region(page, 'What else could be saved'), /Allow restarts.*Saves 1,460 USD a month/);
     await audit(page, 'steps');
     await button(page, 'Plan this step: Allow restarts').click();
-    await see(region(page, 'Summary'), /^Save 1,460 USD a month \(50 %\): 4 → 2 nodes/);
+    await see(region(page, 'Summary'), /^Save 1,460 USD a month \(50\s%\): 4\s→ 2 nodes/);
   },
 
   async 'a folder with a partial dump is flagged'(page) {

@@ -52,7 +52,7 @@ export const approvals: Cases = {
     await page.goto(`${team.url}/#/deployments`);
     await signIn(page, adminKey);
     await see(page.getByRole('row'), /production.*Awaiting approval.*8,760 USD.*7,300 USD/);
-    await see(region(page, 'Totals in USD'), /Planned saving.*Planned: /s);
+    await see(region(page, 'Totals in USD'), /Planned saving.*With a plan: /s);
     await audit(page, 'deployments');
     await page.getByRole('link', { name: 'production' }).click();
     await see(region(page, 'Waiting for a decision'), MARKUP);

@@ -15,7 +15,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   '--ignore-pending': { page: 'the option keepRoom: false', agent: 'planning.keepRoom: false' },
   '--keep': { page: '"Plan with this node kept"', agent: 'planning.keep' },
   '--make-room': { page: '"Make room"', agent: 'policy.makeRoom: true' },
-  '--open': { page: 'its flag --open', agent: 'karpenter.enabled' },
+  '--open': { page: 'restow apply --open', agent: 'karpenter.enabled' },
   '--preference-price': { page: 'preferencePrice', agent: 'planning.preferencePrice' },
   '--preference-price $': { page: 'the option preferencePrice: $', agent: 'planning.preferencePrice: $' },
   '--prometheus URL': { page: 'Prometheus, through the command', agent: 'prometheus' },

@@ -42,7 +42,7 @@ export function Summary({ report, hidesNext, onMakeRoom }: SummaryProps & { repo
   const faults = existingFaults(report);
   return (
     <section class="card summary" aria-label="Summary">
-      <h2 class="headline">{headline}</h2>
+      <h2 class="headline">{headline.replace(/ (?=%|→)/g, '\u00a0')}</h2>
       <Figures report={report} />
       <div class="risks">
         <h3>Risks</h3>
@@ -152,7 +152,7 @@ function Figures({ report }: { report: Report }): JSX.Element {
         </Stat>
       )}
       <Stat label="Moves" value={number(objective.moves)}>
-        {counted(objective.slots, 'slots')},{' '}
+        {objective.slots > 0 && `${counted(objective.slots, 'slots')}, `}
         {downtime > 0 ? (
           <strong class="warn">
             {counted(downtime, 'pods')} {isReplicatedOnly(plan.options) ? 'restarted' : 'with downtime'}

@@ -28,7 +28,7 @@ export function BillHistory({ snapshots }: { snapshots: DeploymentSnapshot[] }):
     )
     .reverse();
   return (
-    <Card title="Bill" hint={`From the latest ${counted(points.length, 'snapshots')}.`}>
+    <Card title="Bill" hint={`From ${counted(points.length, 'snapshots')}.`}>
       <dl class="stats">
         <Stat
           label={isEstimated ? 'Estimated bill per month' : 'Bill per month'}

@@ -75,7 +75,7 @@ export function Decision({
           <input
             type="text"
             aria-label="Reason"
-            placeholder="Reason (optional)"
+            placeholder="Reason"
             maxLength={500}
             value={reason}
             onInput={(event) => setReason(event.currentTarget.value)}

@@ -52,7 +52,7 @@ function Total({ total }: { total: DeploymentTotal }): JSX.Element {
           total.monthlyBill,
           unpricedNodes > 0 ? `Nodes without a price: ${unpricedNodes}` : '',
         )}
-        {monthly('Planned saving', total.possibleMonthlySaving, `Planned: ${planned} of ${deployments}`)}
+        {monthly('Planned saving', total.possibleMonthlySaving, `With a plan: ${planned} of ${deployments}`)}
         {monthly('Realized saving', total.realizedMonthlySaving, '')}
         <Stat label="Waiting approvals" value={number(total.waitingApprovals)} />
       </dl>
