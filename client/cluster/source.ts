@@ -243,7 +243,7 @@ export async function connect(values: ClusterValues): Promise<Kube> {
   const { KUBECONFIG, KUBERNETES_SERVICE_HOST } = process.env;
   if (!values.kubeconfig && !KUBECONFIG && !KUBERNETES_SERVICE_HOST && !existsSync(home))
     throw new Failure(
-      `no kubeconfig was found. Pass --kubeconfig FILE, or give a dump as FILE. To take one:\n  ${DUMP_COMMAND} > dump.json`,
+      `no kubeconfig was found. Pass --kubeconfig FILE.\nTo plan without access, export your cluster and give the dump as FILE:\n  ${DUMP_COMMAND} > dump.json`,
       2,
     );
   // The Kubernetes client takes as long to load as a small dump takes to plan.

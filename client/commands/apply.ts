@@ -10,9 +10,17 @@ import {
 import { TERMS_FLAGS, TERMS_HELP, termsOf } from '../between/run-policy.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';
-import { Kube } from '../cluster/kube.ts';
+import type { Kube } from '../cluster/kube.ts';
 import { readNetwork } from '../cluster/network.ts';
-import { assumedBy, type ClusterState, pricesFrom, readFile, sayCluster, seen } from '../cluster/source.ts';
+import {
+  assumedBy,
+  type ClusterState,
+  connect,
+  pricesFrom,
+  readFile,
+  sayCluster,
+  seen,
+} from '../cluster/source.ts';
 import { oldVersion } from '../doctor/server.ts';
 import { dryRunText, rejectionLines } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
@@ -91,7 +99,7 @@ ${EXECUTION_HELP}`,
     const { kubeconfig, context } = values;
     // Here `--prometheus` serves the health query, not node prices.
     const asked = { kubeconfig, context, prices: values.prices };
-    const kube = new Kube(values);
+    const kube = await connect(values);
     sayCluster(kube, terminal);
     const cluster = await seen(asked, assumedBy(plan));
     const { snapshot, collected } = cluster;

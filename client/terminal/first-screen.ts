@@ -166,7 +166,7 @@ function actionText({ plan, cluster, nodes: all }: Report, width: number): strin
 /** What else could be saved, what is wrong with or without the plan, and where to find more. */
 export function screenAdvice(report: Report, width: number, room = SCREEN_LINES): string[] {
   const faults = existingFaults(report);
-  const more = `More with -o wide.${report.isEstimated ? ' For real prices, run restow prices and add --prices FILE.' : ''}`;
+  const more = `More with -o wide.${report.isEstimated ? ' For real prices, see restow prices -h and add --prices FILE.' : ''}`;
   let left = room - 2;
   const ifRoom = (lines: string[]): string[] => {
     if (lines.length > left) return [];

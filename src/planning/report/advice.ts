@@ -264,5 +264,7 @@ export function runMessage(
       : plan.slots.length > 0
         ? `make ${isSaved ? "the plan's" : 'its'} moves with your own tools, one slot after another`
         : 'remove the empty nodes with your own tools';
-  return `${requires ? `${requires} Then ` : ''}${isSaved ? '' : 'save the plan and '}${task}`;
+  const needsCommand = action === 'apply' && plan.opened?.length && !isKarpenter(plan);
+  const open = needsCommand ? ', with your own COMMAND that adds a node' : '';
+  return `${requires ? `${requires} Then ` : ''}${isSaved ? '' : 'save the plan and '}${task}${open}`;
 }

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { run } from '../../../client/run.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import { readableUnits } from '../../../src/model/quantity.ts';
@@ -9,7 +9,7 @@ import { nearestName } from '../../../src/model/values/similar.ts';
 import { isImpossible } from '../../../src/reasons/impossible.ts';
 import { harness } from './harness.ts';
 
-const { file, restow, report } = harness();
+const { folder, file, restow, report } = harness();
 
 /** Two nodes, each with one workload. */
 function pair(allocatable: Record<string, string>, requests: Record<string, string>): Snapshot {
@@ -138,4 +138,13 @@ test('an error in a file is not blamed on a flag', async () => {
   expect((await restow('plan', request, '--steps', 'spot')).err).toContain('/options/steps/0: "x"');
   const config = file({ drain: { nodes: ['x'] } });
   expect((await restow('plan', file(ONE_NODE), '--config', config)).err).toContain('/options/drain/nodes/0');
+});
+
+test('without a kubeconfig, apply names no cluster', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('HOME', folder).stubEnv('KUBECONFIG', '').stubEnv('KUBERNETES_SERVICE_HOST', '');
+  expect(await restow('apply', 'examples/hand/plan.json')).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/^error: no kubeconfig was found.* export your cluster/),
+  });
 });

@@ -131,6 +131,9 @@ test('without any file, the report names smaller types and the groups to change'
   );
   const { opened } = await plan(dump, '--catalog', '--offer', 'burstable', '--reserve', 'none');
   expect(opened?.[0].node).toMatch(/^shop-t3a-/);
+  expect((await restow('plan', dump, '--catalog', '--reserve', 'none')).text).toMatch(
+    /with your own COMMAND that adds a node: .* --open COMMAND $/,
+  );
 });
 
 test('the steps give a node group one new type, and say what a free mix adds', async () => {
