@@ -2,8 +2,8 @@
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
-import { causeText } from '../../src/planning/report/blockers.ts';
-import type { Blocker, Effects, Report, Step } from '../../src/planning/report/format.ts';
+import { blockerText, causeText, subjectsOf } from '../../src/planning/report/blockers.ts';
+import type { Effects, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
@@ -11,7 +11,6 @@ import { gpuText, roomHeadline, roomOfferText } from '../../src/planning/report/
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
   details,
-  freesText,
   isManifestChange,
   pendingLines,
   proofText,
@@ -212,19 +211,15 @@ function requestedInVain({ steps }: Report): string[] {
 
 /** The blocker that could free the most and that no step lifts. Without one, why no single remedy helps. */
 function blockerLines(report: Report, width: number, room: number): string[] {
-  const { blockers, steps, currency, plan, nodesToRemove: removed } = report;
+  const { blockers, steps, plan, nodesToRemove: removed } = report;
   if (plan.options.makeRoom) return [];
   const isLifted = (cause: string): boolean =>
     cause === 'recreate' || steps.some(({ options }) => options.unpin?.includes(cause));
   const [best] = blockers
     .filter(({ cause, alone }) => alone?.nodes.length && !isLifted(cause))
     .sort((a, b) => Number(b.alone?.monthlyCost) - Number(a.alone?.monthlyCost));
-  if (best) {
-    const restarts = best.flags.includes('--allow-recreate') ? ', and allow restarts' : '';
-    const names = someOf(subjectsOf(best), 30);
-    const remedy = `${sentence(best.remedy + restarts)} That ${freesText(best, currency)}.`;
-    return labelled('', `Blocked by ${names}: ${causeText(best)} ${remedy}`, width, 0).split('\n');
-  }
+  const text = best && `Blocked by ${someOf(subjectsOf(best), 30)}: ${blockerText(best, report)}`;
+  if (text) return labelled('', text, width, 0).split('\n');
   const isStuck = removed.length === 0 && !steps.some(({ status }) => status === 'saves');
   if (!isStuck || blockers.length === 0) return [];
   // A workload may have several causes, and is listed once with all of them.
@@ -244,10 +239,6 @@ function blockerLines(report: Report, width: number, room: number): string[] {
     ),
   );
   return ['What cannot move:', ...fitted(lines, room - 1, (count) => `  - ${count} more: -o wide`)];
-}
-
-function subjectsOf({ workloads, nodes }: Blocker): string[] {
-  return workloads.length > 0 ? workloads : nodes;
 }
 
 /** The steps that save, after an empty line. Each names only the flags and catches that it adds. */

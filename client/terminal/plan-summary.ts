@@ -3,8 +3,8 @@
 import { isItemized } from '../../src/model/bill/statement.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
-import { causeText } from '../../src/planning/report/blockers.ts';
-import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
+import { blockerText, subjectsOf } from '../../src/planning/report/blockers.ts';
+import type { GroupChange, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { LEFT_TO_KARPENTER } from '../../src/planning/report/left-to-karpenter.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
@@ -15,13 +15,11 @@ import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
   details,
   disruption,
-  freesText,
   groupChangeText,
   groupTitle,
   hasEstimatedTraffic,
   isLikelyMistake,
   percent,
-  remedyText,
   requestChangeText,
   requestedText,
   roughly,
@@ -116,9 +114,14 @@ function groupTable({ cluster, currency, nodes }: Report): string {
 /** The further steps, and what keeps the other nodes. */
 export function adviceSummary(report: Report, width: number): string {
   const { blockers, currency } = report;
-  const lines = blockers.map(
-    (blocker, i): Line => [i === 0 ? 'Blockers' : '', blockerText(blocker, currency)],
-  );
+  const lines = blockers.map((blocker, i): Line => {
+    const kept = `${counted(blocker.nodes.length, 'nodes')} (${roughly(blocker.monthlyCost)} ${currency} a month)`;
+    const names = subjectsOf(blocker).join(', ');
+    return [
+      i === 0 ? 'Blockers' : '',
+      `${kept} kept by ${names} (${blocker.cause}). ${blockerText(blocker, report)}`,
+    ];
+  });
   const reserve: Line = ['Reserve', reserveCostText(report)];
   return [
     stepsTable(report, width),
@@ -167,14 +170,6 @@ function stepsTable({ steps, currency }: Report, width: number): string {
   if (lines.length === 0 && !steps.some(({ isRequested }) => isRequested)) return '';
   const fruitless = fruitlessText(steps).map((text) => labelled('', text, width, 0));
   return asText([...(lines.length > 0 ? [head] : []), ...lines, ...fruitless]);
-}
-
-function blockerText(blocker: Blocker, currency: string): string {
-  const { cause, nodes, workloads, monthlyCost } = blocker;
-  const names = someOf(workloads.length > 0 ? workloads : nodes, ALL);
-  const kept = `${counted(nodes.length, 'nodes')} (${roughly(monthlyCost)} ${currency} a month) kept${workloads.length > 0 ? ' by' : ':'} ${names}`;
-  const frees = freesText(blocker, currency);
-  return `${kept} (${cause}). ${causeText(blocker)} Remedy: ${remedyText(blocker)}${frees && `. That ${frees}`}`;
 }
 
 /** One line for each node that stays. */

@@ -9,10 +9,12 @@ import type { Plan } from '../../model/plan.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { type Node, refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
 import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
 import { hostsOf } from '../hosts.ts';
-import type { Blocker } from './format.ts';
-import { monthlyAmount, sumOfPrices } from './wording.ts';
+import type { Blocker, Report } from './format.ts';
+import { inWordsOf } from './reader.ts';
+import { monthlyAmount, roughly, sentence, sumOfPrices } from './wording.ts';
 
 /** The causes that are no pin of a pod. A node's protection has the code of a pin, but another remedy. */
 const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {
@@ -31,6 +33,24 @@ const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {
 export function causeText({ cause }: Blocker): string {
   const pin = REASON_CODES.find((code) => code === cause);
   return CAUSES[cause]?.about ?? (pin ? aboutReason(pin) : '');
+}
+
+/** The cause, the change that removes it, and what that frees at best. An earlier release's report lacks the last. */
+export function blockerText(
+  blocker: Blocker,
+  { currency, reader }: Pick<Report, 'currency' | 'reader'>,
+): string {
+  const { cause, remedy, flags, alone } = blocker;
+  const settings = inWordsOf(reader, flags.join(' '));
+  const change = settings ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${settings})` : remedy;
+  const frees = alone?.nodes.length
+    ? `at most ${counted(alone.nodes.length, 'nodes')} (${roughly(alone.monthlyCost)} ${currency} a month)`
+    : 'no node by itself';
+  return `${causeText(blocker)} ${sentence(change)}${alone ? ` That frees ${frees}.` : ''}`;
+}
+
+export function subjectsOf({ workloads, nodes }: Blocker): string[] {
+  return workloads.length > 0 ? workloads : nodes;
 }
 
 /** `apply` cannot move these pods, or the pin is often a fact, so no flag is suggested. */

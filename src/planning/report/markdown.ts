@@ -1,6 +1,7 @@
 import { readableUnits, resourceUnits } from '../../model/quantity.ts';
 import { counted } from '../../model/values/counted.ts';
 import { oneLine } from '../../network/drawing.ts';
+import { blockerText } from './blockers.ts';
 import type { GroupChange, Report, ReportNode, Step } from './format.ts';
 import { inWordsOf } from './reader.ts';
 import { addedBy } from './steps.ts';
@@ -8,12 +9,10 @@ import {
   disruption,
   findingsOf,
   formatAmount,
-  freesText,
   groupTitle,
   isLikelyMistake,
   percent,
   perMonth,
-  remedyText,
   requestChangeText,
   sentence,
   someOf,
@@ -198,9 +197,8 @@ export function markdownReport(report: Report): string {
       'Blockers',
       blockers.map((blocker) => {
         const { cause, nodes, workloads } = blocker;
-        const frees = freesText(blocker, currency);
         const whose = workloads.length > 0 ? ` (${code(someOf(workloads, 120))})` : '';
-        return `- ${code(cause)} keeps ${counted(nodes.length, 'nodes')}${whose}: ${remedyText(blocker, report.reader)}${frees && `. That ${frees}`}`;
+        return `- ${code(cause)} keeps ${counted(nodes.length, 'nodes')}${whose}: ${blockerText(blocker, report)}`;
       }),
       BUDGET.text,
     ),

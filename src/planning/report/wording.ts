@@ -8,7 +8,6 @@ import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
 import { CHANGE, WHAT_IF } from '../what-if.ts';
 import type {
-  Blocker,
   GroupChange,
   Report,
   ReportGroup,
@@ -16,7 +15,6 @@ import type {
   RequestChange,
   Utilization,
 } from './format.ts';
-import { inWordsOf, type Reader } from './reader.ts';
 
 export const HOURS_PER_MONTH = 730;
 
@@ -383,20 +381,6 @@ export function utilizationColumns(
     }),
     [`${currency} a month`]: (sides) => change(sides, ({ monthlyCost }) => roughly(monthlyCost)),
   };
-}
-
-/** What removing a blocker's cause can achieve at best. Empty for a report of an earlier release. */
-export function freesText({ alone }: Blocker, currency: string): string {
-  if (!alone) return '';
-  return alone.nodes.length === 0
-    ? 'frees no node by itself'
-    : `frees at most ${counted(alone.nodes.length, 'nodes')} (${roughly(alone.monthlyCost)} ${currency} a month)`;
-}
-
-/** The change that removes a blocker's cause, with the flags that do so. */
-export function remedyText({ cause, remedy, flags }: Blocker, reader?: Reader): string {
-  const settings = inWordsOf(reader, flags.join(' '));
-  return settings ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${settings})` : remedy;
 }
 
 /** Such as `create 2 c6a.large in us-east-1a, like web`. */

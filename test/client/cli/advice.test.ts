@@ -201,7 +201,7 @@ test.each([
   );
   expect(text).toMatch(
     new RegExp(
-      `11 -> 10 .* 1 node \\(7,300 USD a month\\) kept[^(]*\\(${pin}\\)\\. [A-Z].*?\\. Remedy: [a-z][^(]*\\. That frees at most 1 node`,
+      `11 -> 10 .* 1 node \\(7,300 USD a month\\) kept[^(]*\\(${pin}\\)\\. [A-Z].*?\\. [A-Z][^(]*\\. That frees at most 1 node`,
     ),
   );
 });

@@ -1,8 +1,9 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { counted } from '../../../src/model/values/counted.ts';
+import { blockerText } from '../../../src/planning/report/blockers.ts';
 import type { Report, ReportNode, ReportPod, Size } from '../../../src/planning/report/format.ts';
-import { monthlyAmount, remedyText, sentence } from '../../../src/planning/report/wording.ts';
+import { monthlyAmount, sentence } from '../../../src/planning/report/wording.ts';
 import { amount, number } from '../ui/format.ts';
 import { List, Table } from '../ui/parts.tsx';
 import { loadAt, RESOURCES } from './load.ts';
@@ -111,9 +112,7 @@ export function NodePanel({
       {blockers.length > 0 && (
         <>
           <h3>Blockers on this node</h3>
-          <List
-            items={blockers.map((blocker) => `${blocker.cause}: ${remedyText(blocker, report.reader)}`)}
-          />
+          <List items={blockers.map((blocker) => `${blocker.cause}: ${blockerText(blocker, report)}`)} />
         </>
       )}
       {actions?.(node)}

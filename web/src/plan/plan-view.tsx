@@ -1,12 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { causeText } from '../../../src/planning/report/blockers.ts';
+import { blockerText, subjectsOf } from '../../../src/planning/report/blockers.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import {
   findingsOf,
-  freesText,
   groupTitle,
-  remedyText,
   roughly,
   someOf,
   statedResources,
@@ -168,12 +166,8 @@ export function PlanView({
                 [`${currency} a month`]: ({ monthlyCost }) => roughly(monthlyCost),
                 Remedy: (blocker) => (
                   <>
-                    {remedyText(blocker, report.reader)}
-                    {blocker.alone && `. That ${freesText(blocker, currency)}.`}
-                    <p class="muted">
-                      {someOf(blocker.workloads.length > 0 ? blocker.workloads : blocker.nodes, 80)}:{' '}
-                      {causeText(blocker)}
-                    </p>
+                    {blockerText(blocker, report)}
+                    <p class="muted">{someOf(subjectsOf(blocker), 80)}</p>
                   </>
                 ),
               }}
