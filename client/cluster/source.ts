@@ -238,7 +238,8 @@ export function sayCluster({ title }: Pick<Kube, 'title'>, terminal: Terminal): 
   terminal.say(`Cluster: ${title}`);
 }
 
-export async function connect(values: ClusterValues): Promise<Kube> {
+/** @param terminal is told which cluster it is */
+export async function connect(values: ClusterValues, terminal?: Terminal): Promise<Kube> {
   const home = join(homedir(), '.kube', 'config');
   const { KUBECONFIG, KUBERNETES_SERVICE_HOST } = process.env;
   if (!values.kubeconfig && !KUBECONFIG && !KUBERNETES_SERVICE_HOST && !existsSync(home))
@@ -247,7 +248,9 @@ export async function connect(values: ClusterValues): Promise<Kube> {
       2,
     );
   // The Kubernetes client takes as long to load as a small dump takes to plan.
-  return new (await import('./kube.ts')).Kube(values);
+  const kube = new (await import('./kube.ts')).Kube(values);
+  if (terminal) sayCluster(kube, terminal);
+  return kube;
 }
 
 function fromSnapshot(document: JsonRecord, values: ClusterValues, title: string): ClusterState {

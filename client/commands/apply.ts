@@ -12,15 +12,7 @@ import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { readNetwork } from '../cluster/network.ts';
-import {
-  assumedBy,
-  type ClusterState,
-  connect,
-  pricesFrom,
-  readFile,
-  sayCluster,
-  seen,
-} from '../cluster/source.ts';
+import { assumedBy, type ClusterState, connect, pricesFrom, readFile, seen } from '../cluster/source.ts';
 import { oldVersion } from '../doctor/server.ts';
 import { dryRunText, rejectionLines } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
@@ -99,8 +91,7 @@ ${EXECUTION_HELP}`,
     const { kubeconfig, context } = values;
     // Here `--prometheus` serves the health query, not node prices.
     const asked = { kubeconfig, context, prices: values.prices };
-    const kube = await connect(values);
-    sayCluster(kube, terminal);
+    const kube = await connect(values, terminal);
     const cluster = await seen(asked, assumedBy(plan));
     const { snapshot, collected } = cluster;
     const foreign = foreignReason(plan, snapshot);

@@ -1,3 +1,4 @@
+import wrapAnsi from 'wrap-ansi';
 import type { Finding } from '../doctor/finding.ts';
 import { textTable } from './text-table.ts';
 
@@ -11,23 +12,11 @@ export function findingsTable(findings: readonly Finding[]): string {
   const rows = findings.flatMap(({ severity, objects, reason, remedy }) => {
     const more = objects.length > NAMED ? ` and ${objects.length - NAMED} more` : '';
     const texts = [`${objects.slice(0, NAMED).join(', ')}${more}`, reason, remedy];
-    const cells = texts.map((text, i) => wrapped(text, WIDTHS[i]));
+    const cells = texts.map((text, i) => wrapAnsi(text, WIDTHS[i]).split('\n'));
     return Array.from({ length: Math.max(...cells.map((lines) => lines.length)) }, (_, line) => [
       line === 0 ? severity : '',
       ...cells.map((lines) => lines[line] ?? ''),
     ]);
   });
   return `${textTable([['Severity', 'Object', 'Reason', 'What to do'], ...rows]).join('\n')}\n`;
-}
-
-/** Lines of whole words. One that is longer than the width has a line of its own. */
-function wrapped(text: string, width: number): string[] {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const last = lines[lines.length - 1];
-    if (last === '') lines[lines.length - 1] = word;
-    else if (last.length + 1 + word.length <= width) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(word);
-  }
-  return lines;
 }

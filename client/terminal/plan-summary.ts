@@ -13,11 +13,11 @@ import { isSetback } from '../../src/planning/report/risks.ts';
 import { gpuText, roomOfferText } from '../../src/planning/report/room.ts';
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
+  assumptionsOf,
   details,
   disruption,
   groupChangeText,
   groupTitle,
-  hasEstimatedTraffic,
   isLikelyMistake,
   percent,
   requestChangeText,
@@ -89,13 +89,10 @@ export function planSummary(report: Report, width: number): string {
     ],
     width,
   );
+  // Those about the input go to standard error.
   const warnings = plan.warnings.filter((each) => each.code !== 'conversion' && !isLikelyMistake(each));
-  return [
-    `${labelled('', headline, width, 0)}\n`,
-    head,
-    groupTable(report),
-    planDetails({ ...plan, warnings }),
-  ].join('\n');
+  const rest = planDetails({ ...plan, warnings });
+  return [`${labelled('', headline, width, 0)}\n`, head, groupTable(report), rest].join('\n');
 }
 
 function groupChangesText(changes: readonly GroupChange[] = []): string {
@@ -116,28 +113,16 @@ export function adviceSummary(report: Report, width: number): string {
   const { blockers, currency } = report;
   const lines = blockers.map((blocker, i): Line => {
     const kept = `${counted(blocker.nodes.length, 'nodes')} (${roughly(blocker.monthlyCost)} ${currency} a month)`;
-    const names = subjectsOf(blocker).join(', ');
-    return [
-      i === 0 ? 'Blockers' : '',
-      `${kept} kept by ${names} (${blocker.cause}). ${blockerText(blocker, report)}`,
-    ];
+    const text = `${kept} kept by ${subjectsOf(blocker).join(', ')} (${blocker.cause}).`;
+    return [i === 0 ? 'Blockers' : '', `${text} ${blockerText(blocker, report)}`];
   });
-  const reserve: Line = ['Reserve', reserveCostText(report)];
-  return [
-    stepsTable(report, width),
-    render(
-      [
-        ['More', moreMovesText(report)],
-        ['Mix', freeMixText(report)],
-        ['Room', roomOfferText(report)],
-        reserve,
-        ...lines,
-      ],
-      width,
-    ),
-  ]
-    .filter(Boolean)
-    .join('\n');
+  const others: Line[] = [
+    ['More', moreMovesText(report)],
+    ['Mix', freeMixText(report)],
+    ['Room', roomOfferText(report)],
+    ['Reserve', reserveCostText(report)],
+  ];
+  return [stepsTable(report, width), render([...others, ...lines], width)].filter(Boolean).join('\n');
 }
 
 function stepsTable({ steps, currency }: Report, width: number): string {
@@ -178,27 +163,9 @@ export function keptNodes({ nodes }: Report): string {
   return lines.length > 0 ? asText(['Why nodes stay:', ...lines]) : '';
 }
 
-/** What the prices assume. */
+/** What the figures assume. */
 export function planNotes({ plan }: Report, width: number): string {
-  return render(
-    [
-      [
-        'Prices',
-        plan.assumptions?.estimatedPrices === true &&
-          'are estimates. `restow prices` writes a file for --prices.',
-      ],
-      [
-        'Prices',
-        plan.assumptions?.sustainedUse === true &&
-          "include Google's sustained-use discount for a full month.",
-      ],
-      [
-        'Traffic',
-        hasEstimatedTraffic(plan) && 'prices are estimates. State yours as trafficPrices in --prices.',
-      ],
-    ],
-    width,
-  );
+  return asText(assumptionsOf(plan).map((text) => labelled('Note', text, width)));
 }
 
 /** A plan of an earlier release leaves the empty nodes out of its figures. */

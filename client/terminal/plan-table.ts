@@ -47,7 +47,7 @@ function remarks(plan: Plan, most: number): string[][] {
   return [savingCurve(plan), ...lists.map(cut)];
 }
 
-function paragraphs(sections: readonly string[][]): string {
+export function paragraphs(sections: readonly string[][]): string {
   return `${sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
@@ -56,9 +56,10 @@ function paragraphs(sections: readonly string[][]): string {
 
 function summary(plan: Plan): string[] {
   const { objective, slots } = plan;
+  const moves = `${counted(objective.moves, 'moves')} in ${counted(slots.length, 'slots')}`;
   const lines = [
     `${isItemized(plan.bill) ? 'Bill' : 'Cost'}      ${costLine(plan)}`,
-    `Moves     ${moveCount(objective.moves, slots.length)}`,
+    `Moves     ${objective.moves === 0 ? 'none: everything stays where it is' : moves}`,
     `Status    ${statusOf(plan)}`,
     `Options   ${optionsOf(plan)}`,
   ];
@@ -78,11 +79,6 @@ export function costLine(plan: Plan, unpriced = 0, nodes = 0): string {
       ? ` (${savedPercent(money(bill.before), money(bill.after))} %)`
       : `; ${unpriced} of ${nodes} nodes ${unpriced === 1 ? 'has' : 'have'} no price`;
   return `${before} -> ${after} ${cost.currency} per hour, saves ${saved}${share}${assumptions?.estimatedPrices ? ', estimated' : ''}`;
-}
-
-function moveCount(moves: number, slots: number): string {
-  if (moves === 0) return 'none: everything stays where it is';
-  return `${counted(moves, 'moves')} in ${counted(slots, 'slots')}`;
 }
 
 const STOPPED = {

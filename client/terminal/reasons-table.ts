@@ -1,5 +1,6 @@
 import { counted } from '../../src/model/values/counted.ts';
 import type { Explanation, Reason } from '../../src/reasons/explanation.ts';
+import { paragraphs } from './plan-table.ts';
 
 const NO_PROOF = 'The solver found no proof, and the limit was not the cause.';
 
@@ -27,10 +28,7 @@ export function reasonsTable({ nodes, workloads, demand, relaxations, untried, w
       ...(undecided ? [`The reasons for ${undecided} may be incomplete. ${NO_PROOF}`] : []),
     ],
   ];
-  return `${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  return paragraphs(sections);
 }
 
 function titled(title: string, lines: readonly string[]): string[] {

@@ -132,7 +132,7 @@ export const planning: Cases = {
     await page.getByLabel('Choose files').setInputFiles(file);
     const expected = JSON.parse(await restow('plan', file, '-o', 'json', '--saving-curve'));
     await see(region(page, 'Summary'), /Estimated saving.*Prices are estimated/);
-    await see(region(page, 'Blockers'), /disruption-budget.*relax the PodDisruptionBudget/);
+    await see(region(page, 'Blockers'), /disruption-budget.*Relax the PodDisruptionBudget/);
     const plan = JSON.parse(await downloaded(page, 'plan.json'));
     assert.deepEqual([plan.questionDigest, plan.slots], [expected.questionDigest, expected.slots]);
     assert.match(sent.join(), /"snapshot"/);

@@ -22,13 +22,7 @@ import { freeMix, freeMixText } from './free-mix.ts';
 import { leftToKarpenter } from './left-to-karpenter.ts';
 import { moreMoves, moreMovesText } from './move-price.ts';
 import { clusterOf, reportNodes, withOtherResources } from './nodes.ts';
-import {
-  planWithoutReserve,
-  reserveCostText,
-  resilienceReport,
-  resilienceText,
-  withReserveCost,
-} from './resilience.ts';
+import { priceReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
 import { effectsOf, risksOf } from './risks.ts';
 import { gpuText, roomOf, roomOffer, roomOfferText } from './room.ts';
 import { setbackWarnings } from './setbacks.ts';
@@ -70,8 +64,7 @@ export async function completeReport(
   onStep?: (step: Step) => void,
 ): Promise<Report> {
   if (first.plan.options.makeRoom) return reportOn(first);
-  const steps = await withReserveCost(first, await furtherSteps(first, solve, onStep), solve);
-  const unreserved = await planWithoutReserve(first, solve);
+  const [steps, unreserved] = await priceReserve(first, await furtherSteps(first, solve, onStep), solve);
   const types = steps.find(({ id, monthlyCost }) => id === 'instance-types' && monthlyCost !== undefined);
   const withTypes = {
     request: withPermissions(first.request, types?.options ?? {}),

@@ -39,15 +39,17 @@ function extraCost(plan: Plan, unreserved: Plan): string {
   );
 }
 
+type Priced = [steps: Step[], unreserved: Plan | undefined];
+
 /** A reserve that costs an empty plan nothing may still hold back the step that is recommended in its place. */
-export async function withReserveCost(first: Solved, steps: Step[], solve: Solve): Promise<Step[]> {
+export async function priceReserve(first: Solved, steps: Step[], solve: Solve): Promise<Priced> {
+  const unreserved = await planWithoutReserve(first, solve);
   const step = steps.find(({ status }) => status === 'saves');
   const { plan, options = {} } = step ?? {};
-  if (!plan || options.rightSize || nodesToRemove(first.plan).length > 0) return steps;
+  if (!plan || options.rightSize || nodesToRemove(first.plan).length > 0) return [steps, unreserved];
   const free = await planWithoutReserve({ request: withPermissions(first.request, options), plan }, solve);
-  return steps.map((each) =>
-    each === step && free ? { ...each, reserveCost: extraCost(plan, free) } : each,
-  );
+  const priced = free && { reserveCost: extraCost(plan, free) };
+  return [steps.map((each) => (each === step ? { ...each, ...priced } : each)), unreserved];
 }
 
 export function resilienceReport({ request, plan }: Solved, unreserved?: Plan): Report['resilience'] {

@@ -328,8 +328,8 @@ export function change({ before, after }: Sides, show: (side: Utilization) => st
 }
 
 const RESOURCES = [
-  { key: 'cpu', name: 'CPU', field: 'cpuPercent' },
-  { key: 'memory', name: 'memory', field: 'memoryPercent' },
+  { key: 'cpu', name: 'CPU', title: 'CPU requested', field: 'cpuPercent' },
+  { key: 'memory', name: 'memory', title: 'Memory requested', field: 'memoryPercent' },
 ] as const;
 type Resource = (typeof RESOURCES)[number];
 
@@ -357,10 +357,6 @@ export function otherShares({
     .map(({ resource, before, after }) => ({ resource, text: [...new Set([before, after])].join(' → ') }));
 }
 
-export function requestedTitle({ name }: Resource): string {
-  return `${name[0].toUpperCase()}${name.slice(1)} requested`;
-}
-
 /** The columns of the table of node groups. */
 export function utilizationColumns(
   currency: string,
@@ -374,7 +370,7 @@ export function utilizationColumns(
   return {
     Nodes: (sides) => change(sides, ({ nodes }) => nodes),
     Pods: (sides) => change(sides, ({ pods }) => pods),
-    ...Object.fromEntries(resources.map((resource) => [requestedTitle(resource), share(resource.field)])),
+    ...Object.fromEntries(resources.map(({ title, field }) => [title, share(field)])),
     ...((cluster?.before.gpus ?? cluster?.after.gpus) && {
       'GPUs in use': gpus(({ used }) => used),
       'GPUs idle': gpus(({ total, used }) => total - used),

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { oneLine } from '../../../src/network/drawing.ts';
+import { someOf } from '../../../src/planning/report/wording.ts';
 import { amount, gapOf } from '../ui/format.ts';
 import { Card, Table } from '../ui/parts.tsx';
 import type { Run } from './use-planner.ts';
@@ -30,11 +31,7 @@ function changedSettings(run: Run, first: Run): string {
 function changedNodes(run: Run, shown: Run): string {
   const [own, other] = [run, shown].map(({ report }) => new Set(nodesToRemove(report.plan)));
   const list = (verb: string, names: Set<string>): string[] =>
-    names.size === 0
-      ? []
-      : [
-          `${verb} ${[...names].slice(0, 3).join(', ')}${names.size > 3 ? ` and ${names.size - 3} more` : ''}`,
-        ];
+    names.size === 0 ? [] : [`${verb} ${someOf([...names], 60)}`];
   return (
     [...list('also removes', own.difference(other)), ...list('keeps', other.difference(own))].join('; ') ||
     'removes the same nodes'

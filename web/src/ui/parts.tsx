@@ -1,4 +1,4 @@
-import type { ComponentChildren, JSX } from 'preact';
+import type { ComponentChild, ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 interface Parent {
@@ -68,13 +68,7 @@ function useFirst<T>(items: readonly T[], initial: number): [T[], ComponentChild
   return [items.slice(0, count), more];
 }
 
-export function List({
-  items,
-  initial = 5,
-}: {
-  items: readonly ComponentChildren[];
-  initial?: number;
-}): JSX.Element {
+export function List({ items, initial = 5 }: { items: ComponentChild[]; initial?: number }): JSX.Element {
   const [shown, more] = useFirst(items, initial);
   return (
     <div>
