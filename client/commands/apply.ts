@@ -200,7 +200,7 @@ function outlook(runSpec: RunSpec, repaired: Preflight): string {
     lines.push('If a launch fails, other types are tried that keep at least half of the saving');
   if (idle.length > 0) lines.push(`Also removes, if still empty: ${idle.join(', ')}`);
   else if (approval.idle?.length)
-    lines.push(`Already empty, and removed only with --emptied: ${approval.idle.join(', ')}`);
+    lines.push(`Already empty, so not counted; removed only with --emptied: ${approval.idle.join(', ')}`);
   if (planned > 0 && repaired.slots.length + repaired.deferred.length + repaired.drift.length === 0)
     lines.push('The plan is already applied');
   else if (planned > 0 && !isStrict)
