@@ -10,9 +10,9 @@ import {
 import { TERMS_FLAGS, TERMS_HELP, termsOf } from '../between/run-policy.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';
-import { Kube } from '../cluster/kube.ts';
+import type { Kube } from '../cluster/kube.ts';
 import { readNetwork } from '../cluster/network.ts';
-import { assumedBy, type ClusterState, pricesFrom, readFile, sayCluster, seen } from '../cluster/source.ts';
+import { assumedBy, type ClusterState, connect, pricesFrom, readFile, seen } from '../cluster/source.ts';
 import { oldVersion } from '../doctor/server.ts';
 import { dryRunText, rejectionLines } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
@@ -91,8 +91,7 @@ ${EXECUTION_HELP}`,
     const { kubeconfig, context } = values;
     // Here `--prometheus` serves the health query, not node prices.
     const asked = { kubeconfig, context, prices: values.prices };
-    const kube = new Kube(values);
-    sayCluster(kube, terminal);
+    const kube = await connect(values, terminal);
     const cluster = await seen(asked, assumedBy(plan));
     const { snapshot, collected } = cluster;
     const foreign = foreignReason(plan, snapshot);
@@ -201,7 +200,7 @@ function outlook(runSpec: RunSpec, repaired: Preflight): string {
     lines.push('If a launch fails, other types are tried that keep at least half of the saving');
   if (idle.length > 0) lines.push(`Also removes, if still empty: ${idle.join(', ')}`);
   else if (approval.idle?.length)
-    lines.push(`Already empty, and removed only with --emptied: ${approval.idle.join(', ')}`);
+    lines.push(`Already empty, so not counted; removed only with --emptied: ${approval.idle.join(', ')}`);
   if (planned > 0 && repaired.slots.length + repaired.deferred.length + repaired.drift.length === 0)
     lines.push('The plan is already applied');
   else if (planned > 0 && !isStrict)

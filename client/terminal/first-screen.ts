@@ -1,9 +1,9 @@
 /** A report on one screen: the bill and the saving, what the plan does and risks, and what else is possible. */
-import { aboutReason, REASON_CODES } from '../../src/kubernetes/pins/reasons.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
-import type { Blocker, Effects, Report, Step, StepId } from '../../src/planning/report/format.ts';
+import { blockerText, causeText, subjectsOf } from '../../src/planning/report/blockers.ts';
+import type { Effects, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
@@ -11,7 +11,7 @@ import { gpuText, roomHeadline, roomOfferText } from '../../src/planning/report/
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
   details,
-  freesText,
+  isManifestChange,
   pendingLines,
   proofText,
   requestedText,
@@ -19,16 +19,17 @@ import {
   sentence,
   someOf,
 } from '../../src/planning/report/wording.ts';
-import { CHANGE, WHAT_IF } from '../../src/planning/what-if.ts';
-import { labelled } from './layout.ts';
+import { labelled, withValues } from './layout.ts';
 
 export const SCREEN_LINES = 24;
 /** Lines that risks leave to the advice below them. */
 const ADVICE_LINES = 7;
-/** A plan with more moves lists none. */
-const MOVES_SHOWN = 3;
+/** More moves, or places of added workloads, are not listed. */
+const ITEMS_SHOWN = 3;
 /** Longer texts are cut. */
 const LINES_PER_TEXT = 3;
+/** Where the flags of a step begin. Longer ones get a line of their own. */
+const FLAGS_COLUMN = 51;
 
 export interface ScreenLine {
   readonly text: string;
@@ -63,10 +64,7 @@ function fitted<Line>(
 export function screenTop(report: Report, width: number, room = SCREEN_LINES): ScreenLine[] {
   const { plan, risks = [] } = report;
   const indented = (text: string): string[] => wrapped(text, width, '  ');
-  const changes = report.warnings.filter(({ code, subject }) => code === WHAT_IF && subject === CHANGE);
-  const places = plan.options.makeRoom
-    ? [...changes.map(({ message }) => message), ...pendingLines(plan, 30)]
-    : [];
+  const places = plan.options.makeRoom ? placesOf(report) : [];
   const [headline, action, ...facts] = factsOf(report, width);
   const lines = [
     ...wrapped(headline, width),
@@ -83,9 +81,21 @@ export function screenTop(report: Report, width: number, room = SCREEN_LINES): S
   const moves = plan.slots
     .flatMap((slot) => slot.moves)
     .map(({ workload, from, to }) => `${workload}: ${from} → ${to}`);
-  const listed = moves.length <= MOVES_SHOWN ? moves.flatMap((text) => wrapped(text, width, '    ')) : [];
+  const listed = moves.length <= ITEMS_SHOWN ? moves.flatMap((text) => wrapped(text, width, '    ')) : [];
   if (listed.length + warnings.flat().length <= left) lines.push(...listed);
   return [...[...lines, ...others].map((text) => ({ text })), ...fitted(warnings, left, rest, 1)];
+}
+
+/** What finds no room comes first, since the end of the list may be cut. */
+function placesOf({ plan, room, warnings }: Report): string[] {
+  const changes = warnings.filter(isManifestChange).map(({ message }) => message);
+  const pending = pendingLines(plan, 30);
+  const unplaced = pending.splice(0, plan.room?.unplaced.length);
+  const { workloads = [] } = room ?? {};
+  if (workloads.length <= ITEMS_SHOWN) return [...unplaced, ...changes, ...pending];
+  const pods = (side: 'before' | 'after'): number => workloads.reduce((sum, one) => sum + one[side].pods, 0);
+  const total = `${workloads.length} workloads: ${counted(pods('before'), 'pods')} today → ${pods('after')}`;
+  return [`The manifests have ${total}.`, ...unplaced, ...changes];
 }
 
 /** The headline, what the plan does, and further facts. One that does not apply is empty. */
@@ -125,11 +135,13 @@ function actionText({ plan, cluster, nodes: all }: Report, width: number): strin
     new Set(plan.slots.flatMap(({ moves }) => moves.map((move) => `${move.workload} ${move.replica}`))).size,
     'pods',
   );
+  const kinds = all.flatMap(({ outcome, instanceType }) => (outcome === 'added' && instanceType) || []);
+  const types = kinds.length > 0 ? ` (${someOf([...new Set(kinds)], 30)})` : '';
   const isMoving = plan.slots.length > 0;
   const worded = (names: string): string => {
     const nodes = [
       removed.length > 0 && `remove ${removed.length} of ${counted(cluster.before.nodes, 'nodes')}${names}`,
-      added > 0 && `add ${removed.length > 0 ? added : counted(added, 'nodes')}`,
+      added > 0 && (removed.length > 0 ? `add ${added}` : `add ${counted(added, 'nodes')}${types}`),
     ]
       .filter(Boolean)
       .join(' and ');
@@ -153,7 +165,7 @@ function actionText({ plan, cluster, nodes: all }: Report, width: number): strin
 /** What else could be saved, what is wrong with or without the plan, and where to find more. */
 export function screenAdvice(report: Report, width: number, room = SCREEN_LINES): string[] {
   const faults = existingFaults(report);
-  const more = `More with -o wide.${report.isEstimated ? ' For real prices, run restow prices and add --prices FILE.' : ''}`;
+  const more = `More with -o wide.${report.isEstimated ? ' For real prices, see restow prices -h and add --prices FILE.' : ''}`;
   let left = room - 2;
   const ifRoom = (lines: string[]): string[] => {
     if (lines.length > left) return [];
@@ -165,11 +177,12 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
   const wrong = note(faults.length > 0 && `Already wrong: ${faults.join('; ')}.`);
   const steps = ifRoom(stepsTable(report, width, left));
   const fruitless = requestedInVain(report).flatMap(note);
+  const costs = [report.resilience.monthlyCost, ...report.steps.map(({ reserveCost }) => reserveCost)];
+  const isReserved = report.nodesToRemove.length === 0 && costs.some((cost) => Number(cost) > 0);
+  const reserve = note(isReserved && `The reserve ${reserveCostText(report)}.`);
   const offer = note(report.roomOffer !== undefined && `${roomOfferText(report)}.`);
   const moves = note(report.moreMoves !== undefined && sentence(moreMovesText(report)));
   const blocker = ifRoom(blockerLines(report, width, left));
-  const isReserved = report.nodesToRemove.length === 0 && Number(report.resilience.monthlyCost) > 0;
-  const reserve = note(isReserved && `The reserve ${reserveCostText(report)}.`);
   const mix = note(report.freeMix !== undefined && sentence(freeMixText(report)));
   return [
     ...steps,
@@ -198,94 +211,60 @@ function requestedInVain({ steps }: Report): string[] {
 
 /** The blocker that could free the most and that no step lifts. Without one, why no single remedy helps. */
 function blockerLines(report: Report, width: number, room: number): string[] {
-  const { blockers, steps, currency, plan, nodesToRemove: removed } = report;
+  const { blockers, steps, plan, nodesToRemove: removed } = report;
   if (plan.options.makeRoom) return [];
   const isLifted = (cause: string): boolean =>
     cause === 'recreate' || steps.some(({ options }) => options.unpin?.includes(cause));
   const [best] = blockers
     .filter(({ cause, alone }) => alone?.nodes.length && !isLifted(cause))
     .sort((a, b) => Number(b.alone?.monthlyCost) - Number(a.alone?.monthlyCost));
-  if (best) {
-    const restarts = best.flags.includes('--allow-recreate') ? ', and allow restarts' : '';
-    return wrapped(
-      `Blocked by ${namesOf(best)} (${best.cause}): ${best.remedy}${restarts}. That ${freesText(best, currency)}.`,
-      width,
-    );
-  }
+  const text = best && `Blocked by ${someOf(subjectsOf(best), 30)}: ${blockerText(best, report)}`;
+  if (text) return labelled('', text, width, 0).split('\n');
   const isStuck = removed.length === 0 && !steps.some(({ status }) => status === 'saves');
   if (!isStuck || blockers.length === 0) return [];
-  const causes = blockers.map((blocker) => {
-    const pin = blocker.workloads.length > 0 && REASON_CODES.find((code) => code === blocker.cause);
-    return wrapped(
-      `${namesOf(blocker)}: ${pin ? aboutReason(pin) : sentence(blocker.remedy)}`,
+  // A workload may have several causes, and is listed once with all of them.
+  const holds = blockers.flatMap((blocker) => subjectsOf(blocker).map((name) => ({ name, blocker })));
+  const causes = Map.groupBy(
+    Map.groupBy(holds, ({ name }) => name),
+    ([, own]) => own.map(({ blocker }) => causeText(blocker)).join(' '),
+  );
+  const lines = Array.from(causes, ([text, same]) =>
+    wrapped(
+      `${someOf(
+        same.map(([name]) => name),
+        30,
+      )}: ${text}`,
       width,
       '  - ',
-    );
-  });
-  return [
-    'What cannot move:',
-    ...fitted(causes, room - 1, (count) => `  - ${counted(count, 'more causes')}: -o wide`),
-  ];
+    ),
+  );
+  return ['What cannot move:', ...fitted(lines, room - 1, (count) => `  - ${count} more: -o wide`)];
 }
 
-function namesOf({ workloads, nodes }: Blocker): string {
-  return someOf(workloads.length > 0 ? workloads : nodes, 30);
-}
-
-/** Titles that would leave the flags no room. */
-const TITLES: Partial<Record<StepId, string>> = { 'replicated-restarts': 'Restart replicas' };
-
-/** The steps that save, after an empty line. Each row adds to those above it. */
+/** The steps that save, after an empty line. Each names only the flags and catches that it adds. */
 function stepsTable({ steps, currency }: Report, width: number, room: number): string[] {
   const saving = steps.slice(1).filter(({ status }) => status === 'saves');
   const last = saving.at(-1)?.monthlySaving;
   if (!last) return [];
+  const adds = saving.map((step) => `+${roughly(addedBy(steps, step) ?? '0')}`);
+  const digits = Math.max(...adds.map(({ length }) => length));
   const rows = saving.map((step, i) => {
     const previous = saving[i - 1] ?? steps[0];
-    const given = flagsWithValues(previous);
-    return {
-      title: `  ${TITLES[step.id] ?? step.title}`,
-      adds: `+${roughly(addedBy(steps, step) ?? '0')}`,
-      catches: catchesOf(step, previous.effects),
-      flags: flagsWithValues(step).filter((flag) => !given.includes(flag)),
-    };
+    const label = `  ${adds[i].padStart(digits)}  `;
+    const text = [step.title, catchesOf(step, previous.effects).join(', ')].filter(Boolean).join(': ');
+    const given = withValues(previous.flags);
+    const flags = withValues(step.flags)
+      .filter((flag) => !given.includes(flag))
+      .join(' ');
+    if (FLAGS_COLUMN + flags.length > width)
+      return [...wrapped(text, width, label), ...wrapped(flags, width, ' '.repeat(label.length))];
+    const [first, ...rest] = wrapped(text, FLAGS_COLUMN - 2, label);
+    return [first.padEnd(FLAGS_COLUMN) + flags, ...rest];
   });
-  const head = {
-    title: `Save up to ${roughly(last)} ${currency}`,
-    adds: 'Adds',
-    catches: ['Catch'],
-    flags: [rows.length > 1 ? 'Add, with those above' : 'Add'],
-  };
-  const all = [head, ...rows];
-  const widest = (texts: string[]): number => Math.max(...texts.map(({ length }) => length));
-  const titleWidth = widest(all.map(({ title }) => title));
-  const addsWidth = widest(all.map(({ adds }) => adds));
-  const catchWidth = widest(all.flatMap(({ catches }) => catches));
-  const flagWidth = width - titleWidth - addsWidth - catchWidth - 6;
-  const [heading, ...lines] = all.map(({ title, adds, catches, flags }) => {
-    const left = `${title.padEnd(titleWidth)}  ${adds.padStart(addsWidth)}  `;
-    if (flagWidth < widest(all.flatMap((row) => row.flags)))
-      return [
-        left.trimEnd(),
-        ...(title === head.title ? [] : wrapped([...catches, flags.join(' ')].join('; '), width, '    ')),
-      ];
-    const cells = flags.join(' ').length <= flagWidth ? [flags.join(' ')] : flags;
-    return Array.from({ length: Math.max(catches.length, cells.length) }, (_, i) =>
-      `${i === 0 ? left : ' '.repeat(left.length)}${(catches[i] ?? '').padEnd(catchWidth)}  ${cells[i] ?? ''}`.trimEnd(),
-    );
-  });
-  return [
-    '',
-    ...heading,
-    ...fitted(lines, room - 2, (count) => `  ${counted(count, 'more steps')}: -o wide`),
-  ];
-}
-
-function flagsWithValues({ flags }: Step): string[] {
-  return flags
-    .join(' ')
-    .split(/ (?=--)/)
-    .filter(Boolean);
+  const how = rows.length > 1 ? 'these steps, each added to those above' : 'this step';
+  const heading = wrapped(`Save up to ${roughly(last)} ${currency} a month with ${how}:`, width);
+  const rest = (count: number): string => `  ${counted(count, 'more steps')}: -o wide`;
+  return ['', ...heading, ...fitted(rows, room - 1 - heading.length, rest)];
 }
 
 /** What a step's plan does that the plan before it does not, or does less. */

@@ -3,7 +3,8 @@
 import { isItemized } from '../../src/model/bill/statement.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
-import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
+import { blockerText, subjectsOf } from '../../src/planning/report/blockers.ts';
+import type { GroupChange, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { LEFT_TO_KARPENTER } from '../../src/planning/report/left-to-karpenter.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
@@ -12,15 +13,13 @@ import { isSetback } from '../../src/planning/report/risks.ts';
 import { gpuText, roomOfferText } from '../../src/planning/report/room.ts';
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
+  assumptionsOf,
   details,
   disruption,
-  freesText,
   groupChangeText,
   groupTitle,
-  hasEstimatedTraffic,
-  pendingLines,
+  isLikelyMistake,
   percent,
-  remedyText,
   requestChangeText,
   requestedText,
   roughly,
@@ -77,7 +76,6 @@ export function planSummary(report: Report, width: number): string {
       ['Groups', groupChangesText(report.groupChanges)],
       ['Moves', plan.slots.length > 0 && disruption(plan)],
       ['GPUs', gpuText(cluster)],
-      ...pendingLines(plan, ALL).map((text, i): Line => [i === 0 ? 'Pending' : '', text]),
       ...cautions.map(({ message }): Line => ['Caution', message]),
       ['Room', !plan.options.makeRoom && resilienceText(report.resilience, ALL)],
       ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
@@ -91,7 +89,10 @@ export function planSummary(report: Report, width: number): string {
     ],
     width,
   );
-  return [`${labelled('', headline, width, 0)}\n`, head, groupTable(report), planDetails(plan)].join('\n');
+  // Those about the input go to standard error.
+  const warnings = plan.warnings.filter((each) => each.code !== 'conversion' && !isLikelyMistake(each));
+  const rest = planDetails({ ...plan, warnings });
+  return [`${labelled('', headline, width, 0)}\n`, head, groupTable(report), rest].join('\n');
 }
 
 function groupChangesText(changes: readonly GroupChange[] = []): string {
@@ -110,25 +111,18 @@ function groupTable({ cluster, currency, nodes }: Report): string {
 /** The further steps, and what keeps the other nodes. */
 export function adviceSummary(report: Report, width: number): string {
   const { blockers, currency } = report;
-  const lines = blockers.map(
-    (blocker, i): Line => [i === 0 ? 'Blockers' : '', blockerText(blocker, currency)],
-  );
-  const reserve: Line = ['Reserve', reserveCostText(report)];
-  return [
-    stepsTable(report, width),
-    render(
-      [
-        ['More', moreMovesText(report)],
-        ['Mix', freeMixText(report)],
-        ['Room', roomOfferText(report)],
-        reserve,
-        ...lines,
-      ],
-      width,
-    ),
-  ]
-    .filter(Boolean)
-    .join('\n');
+  const lines = blockers.map((blocker, i): Line => {
+    const kept = `${counted(blocker.nodes.length, 'nodes')} (${roughly(blocker.monthlyCost)} ${currency} a month)`;
+    const text = `${kept} kept by ${subjectsOf(blocker).join(', ')} (${blocker.cause}).`;
+    return [i === 0 ? 'Blockers' : '', `${text} ${blockerText(blocker, report)}`];
+  });
+  const others: Line[] = [
+    ['More', moreMovesText(report)],
+    ['Mix', freeMixText(report)],
+    ['Room', roomOfferText(report)],
+    ['Reserve', reserveCostText(report)],
+  ];
+  return [stepsTable(report, width), render([...others, ...lines], width)].filter(Boolean).join('\n');
 }
 
 function stepsTable({ steps, currency }: Report, width: number): string {
@@ -163,41 +157,15 @@ function stepsTable({ steps, currency }: Report, width: number): string {
   return asText([...(lines.length > 0 ? [head] : []), ...lines, ...fruitless]);
 }
 
-function blockerText(blocker: Blocker, currency: string): string {
-  const { cause, nodes, workloads, monthlyCost } = blocker;
-  const names = someOf(workloads.length > 0 ? workloads : nodes, ALL);
-  const kept = `${counted(nodes.length, 'nodes')} (${roughly(monthlyCost)} ${currency} a month) kept${workloads.length > 0 ? ' by' : ':'} ${names}`;
-  const frees = freesText(blocker, currency);
-  return `${kept} (${cause}). Remedy: ${remedyText(blocker)}${frees && `. That ${frees}`}`;
-}
-
 /** One line for each node that stays. */
 export function keptNodes({ nodes }: Report): string {
   const lines = nodes.flatMap(({ name, reason }) => (reason ? `  ${name}: ${reason}` : []));
   return lines.length > 0 ? asText(['Why nodes stay:', ...lines]) : '';
 }
 
-/** What the prices assume. */
+/** What the figures assume. */
 export function planNotes({ plan }: Report, width: number): string {
-  return render(
-    [
-      [
-        'Prices',
-        plan.assumptions?.estimatedPrices === true &&
-          'are estimates. `restow prices` writes a file for --prices.',
-      ],
-      [
-        'Prices',
-        plan.assumptions?.sustainedUse === true &&
-          "include Google's sustained-use discount for a full month.",
-      ],
-      [
-        'Traffic',
-        hasEstimatedTraffic(plan) && 'prices are estimates. State yours as trafficPrices in --prices.',
-      ],
-    ],
-    width,
-  );
+  return asText(assumptionsOf(plan).map((text) => labelled('Note', text, width)));
 }
 
 /** A plan of an earlier release leaves the empty nodes out of its figures. */

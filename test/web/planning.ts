@@ -132,7 +132,7 @@ export const planning: Cases = {
     await page.getByLabel('Choose files').setInputFiles(file);
     const expected = JSON.parse(await restow('plan', file, '-o', 'json', '--saving-curve'));
     await see(region(page, 'Summary'), /Estimated saving.*Prices are estimated/);
-    await see(region(page, 'Blockers'), /disruption-budget.*relax the PodDisruptionBudget/);
+    await see(region(page, 'Blockers'), /disruption-budget.*Relax the PodDisruptionBudget/);
     const plan = JSON.parse(await downloaded(page, 'plan.json'));
     assert.deepEqual([plan.questionDigest, plan.slots], [expected.questionDigest, expected.slots]);
     assert.match(sent.join(), /"snapshot"/);
@@ -168,7 +168,7 @@ export const planning: Cases = {
     await see(region(page, 'What else could be saved'), /Allow restarts.*Saves 1,460 USD a month/);
     await audit(page, 'steps');
     await button(page, 'Plan this step: Allow restarts').click();
-    await see(region(page, 'Summary'), /^Save 1,460 USD a month \(50 %\): 4 → 2 nodes/);
+    await see(region(page, 'Summary'), /^Save 1,460 USD a month \(50\s%\): 4\s→ 2 nodes/);
   },
 
   async 'a folder with a partial dump is flagged'(page) {

@@ -200,6 +200,9 @@ const Step = z
     flags: z.array(z.string()).describe('Arguments to add to `restow plan`.'),
     options: StepRequest,
     effects: Effects.optional(),
+    reserveCost: Amount.optional().describe(
+      'For the step that `next` recommends: what its reserve costs a month.',
+    ),
     groupChanges,
     changes: z
       .array(RequestChange)
@@ -271,6 +274,10 @@ const Risk = z
     source: z
       .enum(['plan', 'input'])
       .describe('`plan`: the plan does it. `input`: it makes the figures doubtful.'),
+    subjects: z
+      .array(z.string())
+      .optional()
+      .describe('The workloads, nodes or groups that it concerns. `message` may name only the first.'),
     message: z.string(),
   })
   .meta({ id: 'ReportRisk' });

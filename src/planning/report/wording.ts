@@ -6,8 +6,8 @@ import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
+import { CHANGE, WHAT_IF } from '../what-if.ts';
 import type {
-  Blocker,
   GroupChange,
   Report,
   ReportGroup,
@@ -15,7 +15,6 @@ import type {
   RequestChange,
   Utilization,
 } from './format.ts';
-import { inWordsOf, type Reader } from './reader.ts';
 
 export const HOURS_PER_MONTH = 730;
 
@@ -183,7 +182,9 @@ export function status({ status, objective, binding, options, cost, violations =
 /** The status of a plan for a saving, without the terms of the optimizer. */
 export function proofText(plan: Plan): string {
   const { options, objective, violations = [] } = plan;
-  if (options.makeRoom || violations.length > 0) return status(plan);
+  const isDone = objective.moves === 0 && !plan.opened?.length && !plan.room?.unplaced.length;
+  if (violations.length > 0) return status(plan);
+  if (options.makeRoom) return isDone ? "checked against the scheduler's rules" : status(plan);
   const open = plan.status === 'optimal' ? undefined : objective.levels.find(({ gap }) => Number(gap) > 0);
   const scope = `for these ${options.openable ? 'node types' : 'nodes'} and settings`;
   if (!open) return `checked, and proved the best plan ${scope}`;
@@ -296,12 +297,18 @@ export function pendingLines({ room }: Plan, characters = 200): string[] {
   ];
 }
 
+/** What added manifests change. The report has it among its warnings, but it is no cause for concern. */
+export function isManifestChange({ code, subject }: ReportWarning): boolean {
+  return code === WHAT_IF && subject === CHANGE;
+}
+
 /** The lists that the views show last, without the empty ones. */
 export function findingsOf({ plan, warnings }: Report): { title: string; messages: string[] }[] {
   return Object.entries({
     'Rules this plan breaks': plan.violations ?? [],
     'Unmet demands': [...(plan.unmet ?? []), ...(plan.unreached ?? [])],
-    Warnings: warnings,
+    Warnings: warnings.filter((each) => !isManifestChange(each)),
+    'What the manifests change': warnings.filter(isManifestChange),
     'Rules already broken': plan.inherited,
     'Pending pods': pendingLines(plan).map((message) => ({ message })),
     'Pending pods that would fit': ((!plan.room && plan.wouldFit) || []).map(({ workload, node }) => ({
@@ -321,8 +328,8 @@ export function change({ before, after }: Sides, show: (side: Utilization) => st
 }
 
 const RESOURCES = [
-  { key: 'cpu', name: 'CPU', field: 'cpuPercent' },
-  { key: 'memory', name: 'memory', field: 'memoryPercent' },
+  { key: 'cpu', name: 'CPU', title: 'CPU requested', field: 'cpuPercent' },
+  { key: 'memory', name: 'memory', title: 'Memory requested', field: 'memoryPercent' },
 ] as const;
 type Resource = (typeof RESOURCES)[number];
 
@@ -350,10 +357,6 @@ export function otherShares({
     .map(({ resource, before, after }) => ({ resource, text: [...new Set([before, after])].join(' → ') }));
 }
 
-export function requestedTitle({ name }: Resource): string {
-  return `${name[0].toUpperCase()}${name.slice(1)} requested`;
-}
-
 /** The columns of the table of node groups. */
 export function utilizationColumns(
   currency: string,
@@ -367,27 +370,13 @@ export function utilizationColumns(
   return {
     Nodes: (sides) => change(sides, ({ nodes }) => nodes),
     Pods: (sides) => change(sides, ({ pods }) => pods),
-    ...Object.fromEntries(resources.map((resource) => [requestedTitle(resource), share(resource.field)])),
+    ...Object.fromEntries(resources.map(({ title, field }) => [title, share(field)])),
     ...((cluster?.before.gpus ?? cluster?.after.gpus) && {
       'GPUs in use': gpus(({ used }) => used),
       'GPUs idle': gpus(({ total, used }) => total - used),
     }),
     [`${currency} a month`]: (sides) => change(sides, ({ monthlyCost }) => roughly(monthlyCost)),
   };
-}
-
-/** What removing a blocker's cause can achieve at best. Empty for a report of an earlier release. */
-export function freesText({ alone }: Blocker, currency: string): string {
-  if (!alone) return '';
-  return alone.nodes.length === 0
-    ? 'frees no node by itself'
-    : `frees at most ${counted(alone.nodes.length, 'nodes')} (${roughly(alone.monthlyCost)} ${currency} a month)`;
-}
-
-/** The change that removes a blocker's cause, with the flags that do so. */
-export function remedyText({ cause, remedy, flags }: Blocker, reader?: Reader): string {
-  const settings = inWordsOf(reader, flags.join(' '));
-  return settings ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${settings})` : remedy;
 }
 
 /** Such as `create 2 c6a.large in us-east-1a, like web`. */

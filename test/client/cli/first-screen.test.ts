@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { run } from '../../../client/run.ts';
-import { condensed } from '../../../client/terminal/layout.ts';
+import { condensed, shellCommand } from '../../../client/terminal/layout.ts';
 import { random } from '../../generate/random.ts';
 import { budget, controller, deployment, list, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { big, harness, NO_RESERVE, priced, REGION, small, TYPE, web } from './harness.ts';
@@ -168,4 +168,88 @@ test.each(['summary', 'wide'])('a chosen step that saves nothing is named in the
     'No further saving found: Restart replicated workloads; Allow restarts',
   );
   expect((await restow(...argv, '--steps', 'right-size')).text).toMatch(/Right-size requests.*Supply 7 days/);
+});
+
+test('a step is one row, whose catches read as one text beside its flags', async () => {
+  const dump = file(list(big, small, statefulSet('db', ['big'], scratch)));
+  expect(await screenOf(dump, ...NO_RESERVE)).toMatch(
+    /^Save up to 7,300 USD a month with this step:\n {2}\+6,570 {2}Allow restarts: 1 pod briefly down, emptyDir data lost\n +--allow-recreate --unpin empty-dir\n/m,
+  );
+  expect(await screenOf(file(list(big, small, statefulSet('db', ['big']))), ...NO_RESERVE)).toMatch(
+    /^ {2}\+6,570 {2}Allow restarts: 1 pod briefly down +--allow-recreate$/m,
+  );
+});
+
+test('a long command keeps each flag on the line of its value', () => {
+  expect(shellCommand(['restow', 'plan', 'my dump.json', '--spot', '--out', 'plan.json'], 46)).toBe(
+    "  restow plan 'my dump.json' --spot \\\n    --out plan.json",
+  );
+});
+
+test('a workload with several causes is listed once, and a cause is never only a code', async () => {
+  const master = priced('master', 1, { labels: { 'node-role.kubernetes.io/control-plane': '' } });
+  const local = { spec: { volumes: [{ name: 'data', hostPath: { path: '/data' } }] } };
+  const stuck = await screenOf(file(list(master, big, pod('agent', 'big', local), pod('bare', 'big'))));
+  expect(stuck.match(/shop\/agent/g)).toHaveLength(1);
+  expect(stuck).toMatch(
+    /agent: It has no controller.* It uses a\s+hostPath.*shop\/bare: It has no controller/s,
+  );
+  expect((await restow('plan', file(list(big, small, pod('bare', 'big'))))).text).toContain(
+    'Blocked by shop/bare: It has no controller to create a replacement pod. Run these pods under a Deployment. That frees at most 1 node',
+  );
+});
+
+test('of many added workloads, the screen names those that find no room', async () => {
+  const manifest = (name: string, cpu: string) => ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name },
+    spec: {
+      selector: { matchLabels: { app: name } },
+      template: { metadata: { labels: { app: name } }, ...asking({ cpu }) },
+    },
+  });
+  const seven = [...'abcdefg'].map((name) => manifest(name, '10m'));
+  const add = (...more: object[]) => [file(list(big, small)), '--add', file(list(...seven, ...(more as [])))];
+  expect(await screenOf(...add(manifest('huge', '9000')))).toContain(
+    'The manifests have 8 workloads: 0 pods today → 8.\n  default/huge: no room for 1 pod',
+  );
+  expect(await screenOf(...add())).toMatch(
+    /→ 7\.\n(.* is new.*\n){4} {2}3 more with -o wide\n.*\n {2}Checked against the scheduler's rules/,
+  );
+  const { out } = await restow('plan', ...add(), '-o', 'markdown');
+  expect(out).toContain('What the manifests change (7)');
+  expect(out).not.toMatch(/Why nodes stay|Warnings[^<]*<\/summary>[^<]*is new/);
+});
+
+test('-o wide says each warning and pending pod once', async () => {
+  const waiting = pod('huge', undefined, { ...asking({ cpu: '500' }), status: { phase: 'Pending' } });
+  const dump = file(list(big, small, deployment('cache', ['big'], scratch), waiting));
+  const { text, err } = await restow('plan', dump, '-o', 'wide');
+  for (const part of ['Its pods may move', 'no room for 1 pod', 'A bare number'])
+    expect(`${text} ${err}`.split(part), part).toHaveLength(2);
+});
+
+test('the reserve is priced for the step that the report recommends', async () => {
+  const names = ['a', 'b', 'c'];
+  const dump = file(
+    list(
+      names.map((name) => priced(name, 1)),
+      ...names.map((name) => statefulSet(name, [name])),
+    ),
+  );
+  expect((await withReserve('plan', dump)).text).toContain(
+    'The reserve costs 0 USD a month, and 730 with the step "Allow restarts"; --reserve none plans without it.',
+  );
+});
+
+test('a risk holds every name that its message cuts', async () => {
+  const names = ['first-long-workload', 'second-long-workload'];
+  const { risks } = await report(
+    file(list(big, small, ...names.map((name) => deployment(name, ['big'], scratch)))),
+  );
+  expect(risks?.[0]).toMatchObject({
+    message: '2 pods lose their emptyDir data: shop/first-long-workload and 1 more.',
+    subjects: names.map((name) => `shop/${name}`),
+  });
 });

@@ -1,11 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { blockerText, subjectsOf } from '../../../src/planning/report/blockers.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import {
   findingsOf,
-  freesText,
   groupTitle,
-  remedyText,
   roughly,
   someOf,
   statedResources,
@@ -167,9 +166,8 @@ export function PlanView({
                 [`${currency} a month`]: ({ monthlyCost }) => roughly(monthlyCost),
                 Remedy: (blocker) => (
                   <>
-                    {remedyText(blocker, report.reader)}
-                    {blocker.alone && `. That ${freesText(blocker, currency)}.`}
-                    <p class="muted">{someOf(blocker.workloads, 80)}</p>
+                    {blockerText(blocker, report)}
+                    <p class="muted">{someOf(subjectsOf(blocker), 80)}</p>
                   </>
                 ),
               }}

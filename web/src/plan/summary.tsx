@@ -1,7 +1,7 @@
-import type { JSX } from 'preact';
+import type { ComponentChild, JSX } from 'preact';
 import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import { counted } from '../../../src/model/values/counted.ts';
-import type { Report } from '../../../src/planning/report/format.ts';
+import type { Report, Risk } from '../../../src/planning/report/format.ts';
 import { inWordsOf } from '../../../src/planning/report/reader.ts';
 import { existingFaults } from '../../../src/planning/report/resilience.ts';
 import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
@@ -23,15 +23,26 @@ export interface SummaryProps {
   onMakeRoom?: (offer: NonNullable<Report['roomOffer']>) => void;
 }
 
+/** A message that names only some of its subjects opens to show all. */
+function riskItem({ message, subjects = [] }: Risk): ComponentChild {
+  if (subjects.length < 2 || subjects.every((name) => message.includes(name))) return message;
+  return (
+    <details>
+      <summary>{message}</summary>
+      {subjects.join(', ')}
+    </details>
+  );
+}
+
 export function Summary({ report, hidesNext, onMakeRoom }: SummaryProps & { report: Report }): JSX.Element {
   const { headline, plan, facts, next, roomOffer, reader } = report;
   // A report of an earlier release has only caveats.
-  const risks = report.risks?.map(({ message }) => message) ?? report.caveats;
+  const risks = report.risks?.map(riskItem) ?? report.caveats;
   const assumptions = report.risks ? assumptionsOf(plan) : [];
   const faults = existingFaults(report);
   return (
     <section class="card summary" aria-label="Summary">
-      <h2 class="headline">{headline}</h2>
+      <h2 class="headline">{headline.replace(/ (?=%|→)/g, '\u00a0')}</h2>
       <Figures report={report} />
       <div class="risks">
         <h3>Risks</h3>
@@ -141,7 +152,7 @@ function Figures({ report }: { report: Report }): JSX.Element {
         </Stat>
       )}
       <Stat label="Moves" value={number(objective.moves)}>
-        {counted(objective.slots, 'slots')},{' '}
+        {objective.slots > 0 && `${counted(objective.slots, 'slots')}, `}
         {downtime > 0 ? (
           <strong class="warn">
             {counted(downtime, 'pods')} {isReplicatedOnly(plan.options) ? 'restarted' : 'with downtime'}
