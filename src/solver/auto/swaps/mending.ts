@@ -20,10 +20,10 @@ interface Watched {
 }
 
 /** Failing scenarios that are added at a time. */
-const WATCHED_AT_ONCE = 6;
-/** In the units of `pendingSize`: the cost of a move, and the temperature. */
+const WATCHED_AT_ONCE = 4;
+/** In the units of `pendingSize`: the usual cost of a move, and the temperature. */
 const MOVE_COST = 0.4;
-const TEMPERATURE = 0.1;
+const TEMPERATURE = 0.07;
 /** Swaps after which the scenarios that still fail gain weight. */
 const REWEIGH_EVERY = 30;
 /** Random orders for each node loss, and the share of them that may strand a pod beyond today's. */
@@ -40,6 +40,7 @@ export class Mending {
   /** The loss of each node, until its replicas change. */
   readonly #losses: (Scenario | undefined)[];
   #watched: Watched[] = [];
+  #moveCost = MOVE_COST;
   #mostStranding: number | undefined;
 
   constructor(problem: ReservedProblem, packing: Packing, swaps: Swaps) {
@@ -52,7 +53,8 @@ export class Mending {
   }
 
   /** Takes over the nodes and the placement of the packing. */
-  reset(): void {
+  reset(moveCost = MOVE_COST): void {
+    this.#moveCost = moveCost;
     const { open, node } = this.#packing;
     const { kept } = this.#problem;
     for (const replica of node.keys()) this.#follow(replica);
@@ -79,7 +81,7 @@ export class Mending {
         left -= 4 * (failing.length - 1);
         yield this.takeWork();
       }
-      left += patience / 8;
+      left += patience / 2;
       yield this.takeWork();
     }
     return true;
@@ -140,10 +142,10 @@ export class Mending {
     const other = bits & 24 ? swaps.replicaOn(target) : -1;
     if (!swaps.admits(replica, target, other) || swaps.overloadAfter(replica, target, other) > 0)
       return undefined;
-    const cost = MOVE_COST * swaps.addedMoves(replica, target, other);
+    const cost = this.#moveCost * swaps.addedMoves(replica, target, other);
     const isVain = other >= 0 && cost >= 0 && replicas.workload[replica] === replicas.workload[other];
     const mark = packing.mark();
-    if (isVain || (cost > 0 && random.below(4) > 0) || !swaps.apply(replica, target, other)) return undefined;
+    if (isVain || (cost > 0 && random.below(2) > 0) || !swaps.apply(replica, target, other)) return undefined;
     this.#follow(replica);
     this.#follow(other);
     const limit = now - cost + TEMPERATURE * random.exponential();

@@ -4,7 +4,8 @@
  */
 import { hasLatencyLimits, type Problem } from '../../../model/problem.ts';
 import { spareNodes } from '../../end-state.ts';
-import { evaluate } from '../../levels.ts';
+import { evaluate, levelsOf } from '../../levels.ts';
+import { scoreOf } from '../../objective.ts';
 import { hasReserve, type ReservedProblem } from '../../reserve/scenarios.ts';
 import { Rng } from '../../rng.ts';
 import { Meter, type Task } from '../../task.ts';
@@ -26,6 +27,13 @@ const LOSSES = { first: 2.5, most: 4, onSuccess: 0.04, onFailure: 0.06 };
 const HEAT = { far: 0.01, near: 0.05, acceptance: 0.05 };
 /** Times that a plan which fails in fresh orders is mended further. */
 const MOST_RETESTS = 2;
+/**
+ * In mean nodes: what a fleet must promise to save in order to be tried for certain. One that promises nothing is tried
+ * with the least chance. A promise counts this share of the evictions as needless.
+ */
+const PROMISE = { certain: 0.2, leastChance: 0.1, evictions: 0.3 };
+/** Beside a saving that large, moves hardly matter while the reserve is mended. */
+const PROMISING_MOVE_COST = 0.1;
 
 /** The most work units of the phase at the default limit. The swaps do not watch latency or traffic. */
 export function swapWork(problem: Problem): number {
@@ -60,6 +68,8 @@ class SwapSearch {
   #losses: number;
   /** The value of the packing of the best plan. */
   #best: number;
+  /** The bound, as the value of a packing. */
+  readonly #least: number;
 
   constructor({ replicas, model }: Context, problem: ReservedProblem, state: State) {
     const slots = Math.min(problem.maxSlots, Math.max(4, evaluate(problem, state.best).slots + 2));
@@ -71,6 +81,7 @@ class SwapSearch {
     this.#state = state;
     this.#packing = packing;
     this.#best = packing.value;
+    this.#least = packing.value - levelsOf(problem, scoreOf(problem, state.best))[0] + state.bounds[0];
     this.#fleets = new Fleets(packing, model);
     this.#swaps = new Swaps(packing);
     this.#mending = new Mending(problem, packing, this.#swaps);
@@ -105,19 +116,29 @@ class SwapSearch {
     ).length;
     const failed = this.#failures.get(priceOf(fleet)) ?? 0;
     if (change > allowance + options.alpha * evicted || random.below(3 + failed) >= 3) return;
+    // The rows know too little where the bound rules a fleet out, even with a third of the replicas moved as well.
+    if (packing.value + change + options.alpha * (replicas.count / 3 - evicted) < this.#least)
+      return this.#widen();
+    const promise =
+      (this.#best - packing.value - change + PROMISE.evictions * options.alpha * evicted) / nodePrice;
+    if (random.below(1000) / 1000 > PROMISE.leastChance + promise / PROMISE.certain) return;
     const isPacked = yield* this.#pack(present, fleet, isFar);
     if (!isPacked || packing.value <= limit + 2 * options.alpha) {
-      const patience = (200 + replicas.count) * (1 + Math.min(8, failed / 2));
-      this.#mending.reset();
+      const patience = (200 + replicas.count) * (2 + Math.min(8, failed));
+      this.#mending.reset(promise < PROMISE.certain ? undefined : PROMISING_MOVE_COST);
       if (isPacked && (yield* this.#mending.mend(patience))) {
         if (yield* this.#accepts(limit, patience)) packing.commit();
       } else {
         this.#failures.set(priceOf(fleet), failed + 1);
-        this.#losses = Math.min(LOSSES.most, this.#losses + LOSSES.onFailure);
+        this.#widen();
       }
     }
     packing.rollBack(0);
     yield this.#mending.takeWork();
+  }
+
+  #widen(): void {
+    this.#losses = Math.min(LOSSES.most, this.#losses + LOSSES.onFailure);
   }
 
   #propose(present: NodeSet, isFar: boolean, nodePrice: number): NodeSet {
@@ -157,11 +178,11 @@ class SwapSearch {
       }))
       .sort((a, b) => b.room - a.room || a.node - b.node);
     const pull = new Float64Array(problem.nodes);
-    const strength = pick(random, [0.05, 0.15, 0.4]);
+    const strength = pick(random, [0.15, 0.4, 1.2]);
     const byLocation = Map.groupBy(emptiest, ({ node }) => problem.location[node]);
-    for (const [{ node }] of byLocation.values().take(pick(random, [0, 1, 3, 3]))) pull[node] = strength;
+    for (const [{ node }] of byLocation.values().take(pick(random, [1, 3, 3, 3]))) pull[node] = strength;
     if ((yield* changeNodes(packing, opened, closed)).length > 0) return false;
-    const isGentle = !isFar && fleet !== present && random.below(2) === 0;
+    const isGentle = !isFar && fleet !== present && random.below(4) === 0;
     return yield* this.#swaps.pack((isFar ? 2 : 0.6) * replicas.count, pull, isGentle ? 0 : 20);
   }
 
