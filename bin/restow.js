@@ -12,7 +12,10 @@ if (existsSync(source)) {
   const packages = new Map();
   // The source names its modules by their exact paths. Looking each up on disk takes a third of the start.
   module.registerHooks({
-    resolve(specifier, context, next) {
+    resolve(given, context, next) {
+      // zod would load its messages in sixty languages, and Restow uses only English.
+      const isZod = given === '../locales/index.js' && context.parentURL.includes('/node_modules/zod/');
+      const specifier = isZod ? '../locales/en.js' : given;
       if (specifier.startsWith('.') && specifier.endsWith('.ts')) {
         const url = new URL(specifier, context.parentURL).href;
         return { url, format: 'module-typescript', shortCircuit: true };

@@ -36,7 +36,6 @@ import { TERMINAL, type Terminal } from '../terminal/terminal.ts';
 import { collectAddOns, collectServices } from './add-ons.ts';
 import { type Collected, collect, collectedFrom, collectNodeGroups } from './collect.ts';
 import type { Kube } from './kube.ts';
-import { measuredNetwork, readNetwork, withZoneLatency } from './network.ts';
 import { costsOfOpenCost, costsOfPrometheus } from './node-costs.ts';
 import type { GivenPrices } from './prices-file.ts';
 import {
@@ -207,11 +206,17 @@ async function besides(
 
 type Convert = (source: Kube | ObjectSet, prices: GivenPrices, title: string) => Promise<ClusterState>;
 
+/** Few plans need these modules, so they load on demand. */
+const networks = (): Promise<typeof import('./network.ts')> => import('./network.ts');
+
 async function load(values: ClusterValues, warn: Warn, convert: Convert): Promise<ClusterState> {
   const paths = [...(values.files ?? []), ...(values.objects === undefined ? [] : [values.objects])];
   if ([...paths, values.prices, values.network].filter((path) => path === '-').length > 1)
     throw new UsageError('only one input can come from standard input');
-  const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
+  const network =
+    values.network === undefined
+      ? {}
+      : (await networks()).readNetwork(readFile(values.network), values.network);
   const between = wholeNumber('--zone-latency', values['zone-latency']);
   const prices = await pricesOf(values, warn);
   const title = paths.join(', ');
@@ -227,10 +232,13 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
   const measured =
     values.prometheus === undefined
       ? {}
-      : await measuredNetwork(values.prometheus, snapshot, collected, warn);
+      : await (await networks()).measuredNetwork(values.prometheus, snapshot, collected, warn);
   const joined = { ...snapshot, ...measured, ...network };
   const known = joined.calls === snapshot.calls ? joined : withTrafficPrices(joined);
-  return { ...cluster, snapshot: between === undefined ? known : withZoneLatency(known, between) };
+  return {
+    ...cluster,
+    snapshot: between === undefined ? known : (await networks()).withZoneLatency(known, between),
+  };
 }
 
 /** Goes to standard error, so that it accompanies every output format. */

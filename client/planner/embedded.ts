@@ -4,9 +4,6 @@ import { withDefaults } from '../../src/model/options/defaults.ts';
 import { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { type PlanRequest, readCheck, readQuestion } from '../../src/model/read-question.ts';
-import { checkWithWarnings } from '../../src/reasons/check-warnings.ts';
-import { explain } from '../../src/reasons/explain.ts';
-import { readExplanationRequest } from '../../src/reasons/read-request.ts';
 import { createEngine } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
@@ -14,13 +11,15 @@ import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import type { OnProgress, Planner } from './types.ts';
 
-/** The solver in this process. */
+/** The solver in this process. What a plan does not need loads later, so that the first figure comes sooner. */
 export const embedded: Planner = {
   isLocal: true,
   async plan(asked, onProgress) {
     return planValid(valid(readQuestion(asked)), onProgress);
   },
   async explain(asked, plan) {
+    const { explain } = await import('../../src/reasons/explain.ts');
+    const { readExplanationRequest } = await import('../../src/reasons/read-request.ts');
     const { reasons, ...request } = valid(readExplanationRequest(asked));
     const engine = createEngine(loadHighs);
     const { explanation, rejected } = await explain(
@@ -35,6 +34,7 @@ export const embedded: Planner = {
   async check({ snapshot, plan }) {
     const echoed = Options.safeParse(plan.options);
     const read = valid(readCheck({ snapshot, plan, ...(echoed.success && { options: echoed.data }) }));
+    const { checkWithWarnings } = await import('../../src/reasons/check-warnings.ts');
     return checkWithWarnings(read.snapshot, read.options, read.plan);
   },
 };

@@ -6,7 +6,6 @@ import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
 import { type ClusterState, type ClusterValues, connect, seenForPlanning } from '../cluster/source.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
-import { unsupportedIn } from '../execute/plan/capabilities.ts';
 import { pricesFileOf } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';
 import { oneOf, UsageError } from '../terminal/flags.ts';
@@ -45,7 +44,10 @@ export async function readRequest(
       `--catalog${isConverted ? ' FILE' : ''} needs a dump or a cluster. For a snapshot, set options.openable in the file.`,
       2,
     );
-  const unsupported = cluster.origin === 'cluster' ? await unsupportedIn(await connect(values), cluster) : [];
+  const unsupported =
+    cluster.origin === 'cluster'
+      ? await (await import('../execute/plan/capabilities.ts')).unsupportedIn(await connect(values), cluster)
+      : [];
   const snapshot = withUnsupported(withinRemover(cluster, values.emptied), unsupported);
   const { options } = questionOf(values, cluster);
   if (manifests) options['makeRoom'] = true;

@@ -1,4 +1,4 @@
-import wrapAnsi from 'wrap-ansi';
+import { wrapAnsi } from 'fast-wrap-ansi';
 import type { Finding } from '../doctor/finding.ts';
 import { textTable } from './text-table.ts';
 

@@ -1,4 +1,4 @@
-import wrapAnsi from 'wrap-ansi';
+import { wrapAnsi } from 'fast-wrap-ansi';
 import type { ReportWarning } from '../../src/planning/report/format.ts';
 import { sameWarnings } from '../../src/planning/report/wording.ts';
 import type { Terminal } from './terminal.ts';

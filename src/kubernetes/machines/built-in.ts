@@ -1,23 +1,19 @@
+import { once } from '../../model/values/memoized.ts';
 import { awsTypes } from './aws.ts';
 import { azureTypes } from './azure.ts';
 import { googleCustomType, googleTypes } from './google.ts';
 import type { MachineType } from './machine-type.ts';
 
-let byName: ReadonlyMap<string, MachineType> | undefined;
-
-/** Expanded on first use, which keeps a Worker's startup short. */
-function index(): ReadonlyMap<string, MachineType> {
-  byName ??= new Map(
-    [...awsTypes(), ...azureTypes(), ...googleTypes()].map((type) => [type.name.toLowerCase(), type]),
-  );
-  return byName;
-}
+/** Each cloud's types by name. They are expanded on first use, which keeps a start short. */
+const CLOUDS = [awsTypes, azureTypes, googleTypes].map((types) =>
+  once(() => new Map(Array.from(types(), (type) => [type.name.toLowerCase(), type]))),
+);
 
 export function builtInTypes(): MachineType[] {
-  return [...index().values()];
+  return CLOUDS.flatMap((byName) => [...byName().values()]);
 }
 
 export function builtInType(name = ''): MachineType | undefined {
   const key = name.trim().toLowerCase();
-  return index().get(key) ?? googleCustomType(key);
+  return CLOUDS.find((byName) => byName().has(key))?.().get(key) ?? googleCustomType(key);
 }
