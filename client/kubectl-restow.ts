@@ -16,18 +16,20 @@ const STANDALONE = new Map<string, () => Promise<Command>>([
 ]);
 
 /**
- * By default, V8 spends more on optimizing HiGHS than a report spends running it. Call this once the modules are
- * loaded, because a changed flag invalidates their compile cache.
+ * By default, V8 spends more on optimizing HiGHS than a report spends running it, and a third of a report's CPU time
+ * on optimizing JavaScript. Call this once the modules are loaded, because a changed flag invalidates their compile cache.
  */
-function optimizeHighsLater(): void {
-  // A later V8 may not know the flag, and would print an error.
-  if (Number.parseInt(process.versions.node, 10) <= 24)
-    process.getBuiltinModule('node:v8').setFlagsFromString('--wasm-tiering-budget=500000000');
+function optimizeLater(): void {
+  const major = Number.parseInt(process.versions.node, 10);
+  // A later V8 may not know the flags, and would print an error. An earlier one lacks the middle tier.
+  const tiers = major === 24 ? ['maglev=1500', 'maglev-osr=400', 'turbofan=30000', 'osr=5000'] : [];
+  const flags = ['--wasm-tiering-budget=500000000', ...tiers.map((tier) => `--invocation-count-for-${tier}`)];
+  if (major <= 24) process.getBuiltinModule('node:v8').setFlagsFromString(flags.join(' '));
 }
 
 async function main(argv: readonly string[]): Promise<number> {
   const command = await STANDALONE.get(argv[0])?.();
-  if (argv[0] === 'plan') optimizeHighsLater();
+  if (argv[0] === 'plan') optimizeLater();
   if (command) return runCommand(argv[0], command, argv.slice(1), sanitized(TERMINAL));
   return (await import('./run.ts')).run(argv, TERMINAL);
 }

@@ -14,7 +14,7 @@ import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
 import { withReasons } from '../model/check/unreached.ts';
 import { formatMoney } from '../model/decimal.ts';
-import { type Options, type ResolvedOptions, resolveOptions } from '../model/options.ts';
+import { DEFAULT_WORK_LIMIT, type Options, type ResolvedOptions, resolveOptions } from '../model/options.ts';
 import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 import { totalReplicas } from '../model/replicas/placement.ts';
@@ -137,7 +137,8 @@ async function solveUnchecked(
   const shouldStop =
     onProgress && (async (run: Run) => (await onProgress(progressOf(problem, run))) === 'stop');
   const run = await runStrategy(problem, strategy, resolved.workLimit, engine, shouldStop);
-  if (problem.lesser && !run.isInterrupted && run.engineFailed === undefined)
+  const isUsual = resolved.workLimit === DEFAULT_WORK_LIMIT && !run.isInterrupted;
+  if (problem.lesser && isUsual && run.engineFailed === undefined)
     remember(strategy, prepared.identity.questionDigest, problem, run.schedule, run.work);
   const canonical = prepared.canonical ?? canonicalWithPreferences(snapshot);
   if (run.isInterrupted) {

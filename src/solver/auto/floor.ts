@@ -6,7 +6,7 @@ import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { LesserRequest, Problem, Schedule } from '../../model/problem.ts';
 import { levelsOf } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
-import { isOver, nextStep, SHORT_STEP } from '../run-strategy.ts';
+import { isOver, nextStep } from '../run-strategy.ts';
 import { rowsOf, toSchedule } from '../schedule.ts';
 import { isFeasible } from '../state/feasibility.ts';
 import type { Strategy } from '../strategy.ts';
@@ -29,12 +29,14 @@ interface Solved {
   ])[];
 }
 
+/** Work units of a stage. They are charged in advance, so a run that is near its limit prepares no other problem. */
+const SLICE = 100_000;
 /** Enough for the steps of a report, whose lesser requests are mostly the steps before them. */
-const MOST_REMEMBERED = 8;
+const MOST_REMEMBERED = 10;
 /** By the digest of the request. A known result is charged like a new one, so it changes no byte of a plan. */
 const remembered = new WeakMap<Strategy, Map<string, Solved>>();
 
-/** Spares later requests a search that was neither interrupted nor hit by a failure. */
+/** Spares later requests a search at the default work limit, which was neither interrupted nor hit by a failure. */
 export function remember(
   strategy: Strategy,
   digest: string,
@@ -59,20 +61,20 @@ export async function* floorStage(context: Context, state: State): AsyncGenerato
   const { problem, strategy, engine } = context;
   const { lesser = [] } = problem;
   let { index, paid, run } = state.floor ?? { index: 0, paid: 0 };
-  const [request, until] = [lesser[index], paid + SHORT_STEP];
+  const [request, until] = [lesser[index], paid + SLICE];
   const end = { isLast: index + 1 === lesser.length };
   state.floor = { index: index + 1, paid: 0 };
   if (paid === 0 && !(yield* mayWin(context, state, request))) return end;
+  yield SLICE;
   const digest = await request.digest();
   let solved = remembered.get(strategy)?.get(digest);
   while (!solved && !(run && (isOver(run, DEFAULT_WORK_LIMIT) || run.work >= until)))
-    run = await nextStep(request.problem(), strategy, DEFAULT_WORK_LIMIT, engine, run, SHORT_STEP);
+    run = await nextStep(request.problem(), strategy, DEFAULT_WORK_LIMIT, engine, run, SLICE);
   if (!solved && run && isOver(run, DEFAULT_WORK_LIMIT)) {
     solved = solvedBy(request.problem(), run.best, run.work);
     if (run.engineFailed === undefined) remember(strategy, digest, request.problem(), run.best, run.work);
     else state.engineFailed ??= run.engineFailed;
   }
-  yield Math.min(until, solved?.work ?? until) - paid;
   if (!solved || solved.work > until) {
     state.floor = { index, paid: until, run };
     return { isLast: false };

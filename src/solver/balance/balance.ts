@@ -13,8 +13,8 @@ import type { Outcome } from '../strategy.ts';
 import { type Change, Changes } from './changes.ts';
 import { Imbalance, LARGE_GAIN } from './imbalance.ts';
 
-/** Work units. They depend on the schedule alone, so that the result does too. */
-const WORK = { base: 20_000, perMove: 1500, most: 400_000 };
+/** Work units. After a search that was cut short, the moves add at most a share of its work. */
+const WORK = { base: 20_000, perMove: 1500, most: 400_000, cutShare: 0.1 };
 /** Small gains seldom survive the test of a tight reserve, so under one they get no more work than this. */
 const SMALL_GAINS_WORK = 80_000;
 /** The measure keeps counts by workload and node. Beyond this many, it would take too much memory. */
@@ -31,7 +31,7 @@ export function balanced<Found extends Outcome>(
   const isFree = options.strategy === 'auto' && !options.target && !options.makeRoom;
   if (!isFree || found.schedule.length === 0 || problem.workloads * problem.nodes > MOST_CELLS) return found;
   if (isFixed && preferenceScale(snapshot, { preferencePrice: '0' }).weight === 0n) return found;
-  const search = new Balancer(problem, found.schedule, new Imbalance(problem, snapshot, options));
+  const search = new Balancer(problem, found, new Imbalance(problem, snapshot, options));
   return { ...found, schedule: search.run(isFixed) };
 }
 
@@ -43,12 +43,16 @@ class Balancer {
   #best: Schedule;
   #budget: number;
 
-  constructor(problem: Problem, schedule: Schedule, measure: Imbalance) {
+  constructor(problem: Problem, { schedule, stoppedBy, work }: Outcome, measure: Imbalance) {
     this.#problem = problem;
     this.#changes = new Changes(problem, schedule, measure);
     this.#best = schedule;
     this.#end = this.#endOf(schedule);
-    this.#budget = Math.min(WORK.most, WORK.base + WORK.perMove * evaluate(problem, schedule).moves);
+    const allowed = stoppedBy === 'work-limit' || stoppedBy === 'stopped' ? WORK.cutShare * work : Infinity;
+    this.#budget = Math.min(
+      WORK.most,
+      WORK.base + Math.min(allowed, WORK.perMove * evaluate(problem, schedule).moves),
+    );
   }
 
   /** Large gains come first, since the budget may run out. */
