@@ -41,7 +41,7 @@ export class Mending {
   readonly #losses: (Scenario | undefined)[];
   #watched: Watched[] = [];
   #moveCost = MOVE_COST;
-  #mostStranding: number | undefined;
+  #strandingToday: number | undefined;
 
   constructor(problem: ReservedProblem, packing: Packing, swaps: Swaps) {
     this.#problem = problem;
@@ -101,23 +101,21 @@ export class Mending {
   }
 
   /**
-   * A search learns fixed orders by heart, so this tests fresh ones. Some that fail are watched from then on. Pods may
-   * strand as often as in the plan to beat, or a little more often than today.
+   * A search learns fixed orders by heart, so this tests fresh ones. Some that fail are watched from then on. A robust
+   * plan strands pods hardly more often than today, and a tolerable one no more often than the plan to beat.
    */
-  isRobust(best: Schedule): boolean {
+  testFresh(best: Schedule): 'robust' | 'tolerable' | 'frail' {
     const problem = this.#problem;
     const shareIn = (other: Simulation): number => strandingOf(other, this.#freshSeeds()).share;
     this.#simulation.sortNodes();
     const { share, examples } = strandingOf(this.#simulation, this.#freshSeeds());
-    if (share <= FRESH.share) return true;
-    this.#mostStranding ??= Math.max(
-      shareIn(startOf(problem)) + FRESH.share,
-      shareIn(new Simulation(problem, [...rowsOf(best)], spareNodes(problem, best) ?? [])),
-    );
-    if (share <= this.#mostStranding) return true;
+    if (share <= FRESH.share) return 'robust';
+    this.#strandingToday ??= shareIn(startOf(problem));
+    if (share <= this.#strandingToday + FRESH.share) return 'robust';
     for (const [scenario, order] of examples)
       this.#watched.unshift({ scenario, order, weight: 1, stranded: -1 });
-    return false;
+    const toBeat = shareIn(new Simulation(problem, [...rowsOf(best)], spareNodes(problem, best) ?? []));
+    return share <= toBeat ? 'tolerable' : 'frail';
   }
 
   takeWork(): number {

@@ -186,19 +186,31 @@ class SwapSearch {
     return yield* this.#swaps.pack((isFar ? 2 : 0.6) * replicas.count, pull, isGentle ? 0 : 20);
   }
 
-  /** Whether the search goes on from the packing. A new best one must have slots and be robust, and is then offered. */
+  /** Whether the search goes on from the packing. A new best one must have slots and be safe, and is then offered. */
   *#accepts(limit: number, patience: number): Task<boolean> {
-    const [packing, mending] = [this.#packing, this.#mending];
-    for (let retests = 0; ; retests++) {
-      yield* mending.restore(packing.replicas.home);
-      if (packing.value >= this.#best) return packing.value <= limit;
-      if (mending.isRobust(this.#state.best)) break;
-      if (retests === MOST_RETESTS || !(yield* mending.mend(patience))) return false;
-    }
+    const packing = this.#packing;
+    yield* this.#mending.restore(packing.replicas.home);
+    if (packing.value >= this.#best) return packing.value <= limit;
+    if (!(yield* this.#harden(patience))) return false;
     const { schedule, stuck } = yield* orderMoves(packing);
     if (stuck.length > 0) return false;
     yield* offer(packing.problem, this.#state, schedule);
     if (this.#state.best === schedule) this.#best = packing.value;
     return true;
+  }
+
+  /** Mends the packing in fresh orders while it stays the best. @returns whether it ends robust, or at least tolerable */
+  *#harden(patience: number): Task<boolean> {
+    const [packing, mending] = [this.#packing, this.#mending];
+    let tolerable: number | undefined;
+    for (let retests = 0; packing.value < this.#best; retests++) {
+      const verdict = mending.testFresh(this.#state.best);
+      if (verdict === 'robust') return true;
+      if (verdict === 'tolerable') tolerable = packing.mark();
+      if (retests === MOST_RETESTS || !(yield* mending.mend(patience))) break;
+      yield* mending.restore(packing.replicas.home);
+    }
+    if (tolerable !== undefined) packing.rollBack(tolerable);
+    return tolerable !== undefined;
   }
 }
