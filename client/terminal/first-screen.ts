@@ -19,6 +19,7 @@ import {
   sentence,
   someOf,
 } from '../../src/planning/report/wording.ts';
+import { isSkippedFile } from '../input/cluster-files.ts';
 import { labelled, withValues } from './layout.ts';
 
 export const SCREEN_LINES = 24;
@@ -73,7 +74,10 @@ export function screenTop(report: Report, width: number, room = SCREEN_LINES): S
     ...(action ? indented(action) : []),
   ];
   const others = facts.filter(Boolean).flatMap(indented);
-  const warnings = risks.map(({ source, message }) =>
+  const skipped = risks.filter(isSkippedFile).length;
+  const count = { source: 'input', message: `Skipped ${counted(skipped, 'unreadable files')}: -o wide` };
+  const shown = [...risks.filter((risk) => !isSkippedFile(risk)), ...(skipped > 0 ? [count] : [])];
+  const warnings = shown.map(({ source, message }) =>
     wrapped(message, width, '  ! ').map((text): ScreenLine => ({ text, isOfInput: source === 'input' })),
   );
   const left = room - lines.length - others.length - (plan.options.makeRoom ? 2 : ADVICE_LINES);

@@ -216,9 +216,12 @@ test('a damaged file of a bundle is skipped with a warning, unless planning need
     `- apiVersion: x/v1\n  kind: ${kind}\n  metadata:\n    ownerReferences:\n    - kind: Node\n    name: ***HIDDEN***\n`;
   const root = join(file(json, 'redacted/dump.json'), '..');
   file(broken('InstanceManager'), 'redacted/other.yaml');
+  file(broken('Engine'), 'redacted/second.yaml');
   const { code, text, err } = await restow('plan', root);
   expect([code, text]).toEqual([0, expect.stringContaining('restow apply')]);
-  expect(err).toMatch(/other\.yaml was skipped/);
+  expect(err.match(/skipped.*/gi)).toEqual(['Skipped 2 unreadable files: -o wide']);
+  const wide = await restow('plan', root, '-o', 'wide');
+  expect(wide.err.match(/\w+\.yaml(?= was skipped)/g)).toEqual(['other.yaml', 'second.yaml']);
   file(broken('Pod'), 'redacted/other.yaml');
   expect((await restow('plan', root)).code).toBe(2);
 });
