@@ -155,7 +155,8 @@ export async function seenForPlanning(
       if (usage.source === 'metrics-api') throw new UsageError('--usage metrics-api needs a live cluster');
       for (const object of await usageHistory(usage, note)) source.add(object, 'Prometheus');
       const prepared = prepareDump(source, settings);
-      if ('errors' in prepared) throw new Failure(objectErrorText(title, prepared), 2);
+      if ('errors' in prepared)
+        throw new Failure(objectErrorText(title, prepared) + addHint(source, values), 2);
       return { ...prepared, collected: collectedFrom(source.list.items) };
     } finally {
       notices.length = 0;
@@ -164,6 +165,13 @@ export async function seenForPlanning(
   // The remaining notices come from measuring the network.
   for (const text of notices) warner(terminal)(text);
   return cluster;
+}
+
+/** Objects without a Node or a running pod are more likely manifests than a dump. */
+function addHint({ list }: ObjectSet, { files = [] }: ClusterValues): string {
+  if (list.items.some(({ kind, status }) => kind === 'Node' || (kind === 'Pod' && status))) return '';
+  const file = files.length === 1 ? files[0] : 'FILE';
+  return `\nTo ask whether these manifests fit your cluster:\n  restow plan --add ${file}`;
 }
 
 /** Lists a cluster's objects, node groups and usage, and prepares them for planning. @throws Failure */

@@ -226,6 +226,15 @@ test('a damaged file of a bundle is skipped with a warning, unless planning need
   expect((await restow('plan', root)).code).toBe(2);
 });
 
+test('manifests are answered with --add, but a dump without Nodes is not', async () => {
+  const manifests = file(stringify(web[0]), 'app.yaml');
+  expect(await restow('plan', manifests)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(`restow plan --add ${manifests}`),
+  });
+  expect((await restow('plan', file(list(web)))).err).toMatch(/no Nodes(?!.*--add)/s);
+});
+
 test("KRR's output with its banner is skipped with advice in a folder", async () => {
   const root = join(file(json, 'krr/dump.json'), '..');
   file(krrWithBanner, 'krr/krr.json');
