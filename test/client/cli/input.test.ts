@@ -216,11 +216,23 @@ test('a damaged file of a bundle is skipped with a warning, unless planning need
     `- apiVersion: x/v1\n  kind: ${kind}\n  metadata:\n    ownerReferences:\n    - kind: Node\n    name: ***HIDDEN***\n`;
   const root = join(file(json, 'redacted/dump.json'), '..');
   file(broken('InstanceManager'), 'redacted/other.yaml');
+  file(broken('Engine'), 'redacted/second.yaml');
   const { code, text, err } = await restow('plan', root);
   expect([code, text]).toEqual([0, expect.stringContaining('restow apply')]);
-  expect(err).toMatch(/other\.yaml was skipped/);
+  expect(err.match(/skipped.*/gi)).toEqual(['Skipped 2 unreadable files: -o wide']);
+  const wide = await restow('plan', root, '-o', 'wide');
+  expect(wide.err.match(/\w+\.yaml(?= was skipped)/g)).toEqual(['other.yaml', 'second.yaml']);
   file(broken('Pod'), 'redacted/other.yaml');
   expect((await restow('plan', root)).code).toBe(2);
+});
+
+test('manifests are answered with --add, but a dump without Nodes is not', async () => {
+  const manifests = file(stringify(web[0]), 'app.yaml');
+  expect(await restow('plan', manifests)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(`restow plan --add ${manifests}`),
+  });
+  expect((await restow('plan', file(list(web)))).err).toMatch(/no Nodes(?!.*--add)/s);
 });
 
 test("KRR's output with its banner is skipped with advice in a folder", async () => {
