@@ -210,7 +210,8 @@ test.each([
   const snapshot = fleetSnapshot(drawFleet(nodes, seed, { hasRules: true }));
   const plan = await planOf(snapshot, { reserve, workLimit: DEFAULT_WORK_LIMIT });
   expect(Number(plan.cost.savedPercent)).toBeGreaterThan(15);
-  expect(strandingShare(snapshot, plan, 10)).toBeLessThan(strandingShare(snapshot, undefined, 10) + 0.04);
+  // With ten orders, the sampling error on twelve nodes is as large as the margin.
+  expect(strandingShare(snapshot, plan, 100)).toBeLessThan(strandingShare(snapshot, undefined, 100) + 0.02);
 });
 
 test.each([1, 2, 3])('new nodes make a plan with a reserve no dearer: seed %i', async (seed) => {

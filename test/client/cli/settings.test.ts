@@ -63,7 +63,7 @@ test('plan, check and verify read the prices beside the file, and the next comma
   const out = join(folder, 'plan.json');
   const planned = await restow('plan', dump, '--config', config, '--out', out);
   expect(JSON.parse(readFileSync(out, 'utf8')).cost.before).toBe('60');
-  expect(planned.text).toMatch(/restow apply \S+ --config [\\ ]*\S+team\/restow.yaml/);
+  expect(planned.text).toMatch(/restow apply \S+ [\\ ]*--config [\\ ]*\S+team\/restow.yaml/);
   expect(await restow('check', out, dump, '--config', config)).toMatchObject({
     code: 0,
     err: expect.not.stringContaining('bill'),
