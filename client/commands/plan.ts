@@ -123,6 +123,7 @@ async function runPlan(
       ? { ...snapshot, alternatives: { ...snapshot.alternatives, ...buildOffers() } }
       : snapshot;
     const first = { ...solved, request: { ...request, snapshot: offered } };
+    if (rules.milliseconds !== undefined) return completeReport(first, (each) => search.plan(each));
     return planner === embedded ? localReport(first) : completeReport(first, (each) => planner.plan(each));
   };
   const isTable = !render && values.output !== 'json' && values.output !== 'yaml';

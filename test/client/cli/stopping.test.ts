@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { Search } from '../../../client/planning/progress.ts';
 import { run } from '../../../client/run.ts';
 import { Plan } from '../../../src/model/plan.ts';
 import { harness } from './harness.ts';
@@ -13,6 +14,18 @@ test.each([
   const { out, err } = await restow('plan', snapshot, flag, value, '--json');
   const [, limit] = new RegExp(`Stopped by ${flag}. --work-limit (\\d+)`).exec(err) ?? [];
   expect(await plan(snapshot, '--work-limit', limit)).toEqual(JSON.parse(out));
+});
+
+test('--time-limit also stops the further steps, after a plan that ended in time', async () => {
+  const nodes = ['a', 'b'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 4 } }));
+  const workloads = nodes.map(({ name }) => ({ name, mode: 'recreate', requests: { cpu: 1 }, replicas: { [name]: 1 } }));
+  const planned = vi.spyOn(Search.prototype, 'plan');
+  const { out } = await restow('plan', file({ nodes, workloads }), '--time-limit', '1h', '-o', 'report');
+  expect(JSON.parse(out).steps).toContainEqual(expect.objectContaining({ id: 'restarts', status: 'saves' }));
+  expect(planned).toHaveBeenCalledWith(
+    expect.objectContaining({ options: expect.objectContaining({ allowRecreate: true }) }),
+  );
+  planned.mockRestore();
 });
 
 test('Ctrl-C during the progress display prints the best plan so far', async () => {
