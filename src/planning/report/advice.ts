@@ -101,8 +101,13 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
   if (reasons.length === 0) return 'the snapshot has no billed nodes';
   if (warnings.some(({ code }) => code === 'minimum-saving'))
     return 'the best plan saves less than the minimum saving';
-  if (plan.options.maxMoves === 0 && reasons.some(({ kind }) => kind === 'other'))
-    return 'the options allow no move';
+  const { maxMoves } = plan.options;
+  // The pods of such a node would fit elsewhere, so what keeps the other nodes is not the reason.
+  if (reasons.some(({ kind }) => kind === 'other')) {
+    if (maxMoves === 0) return 'the options allow no move';
+    if (plan.binding.includes('maxMoves'))
+      return `no node can be freed within the limit of ${counted(maxMoves, 'moves')}`;
+  }
   const free = reasons.filter(({ kind }) => kind !== 'protected');
   if (free.length === 0)
     return warnings.some(({ code }) => code === 'partial-dump')

@@ -282,6 +282,16 @@ test('with nothing to save, the first line says why, and the next command plans 
   );
 });
 
+test('with nothing to save, a limit on moves is named before the pods that cannot move', async () => {
+  const nodes = ['a', 'b', 'c'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 8 } }));
+  const workloads = [
+    { name: 'db', movable: false, requests: { cpu: 1 }, replicas: { a: 1, b: 1 } },
+    { name: 'web', requests: { cpu: 1 }, replicas: { c: 2 } },
+  ];
+  const { text } = await restow('plan', file({ nodes, workloads }), '--max-moves', '1');
+  expect(text).toMatch(/^Nothing to save as it is: no node can be freed within the limit of 1 move /);
+});
+
 test('each step builds on the steps in force, and the next command says what to change first', async () => {
   const offer = (kind: string, name: string, pricePerHour: number, capacityType = 'on-demand') => ({
     kind,
