@@ -63,6 +63,21 @@ test('a lesser request is the request that a user would make', async () => {
   ]);
 });
 
+test('the floor of allowRecreate restarts the replicated workloads, whether or not it names them', async () => {
+  const { workloads, ...rest } = cluster(8, 1);
+  const single = workloads.findLast(({ replicas, movable }) => replicas.length > 2 && movable !== false);
+  const snapshot = {
+    ...rest,
+    workloads: workloads.map((each) => (each === single ? { ...each, mode: 'recreate' as const } : each)),
+  };
+  const prepared = (options: Options) => prepare(snapshot, { reserve, ...options }, 'test');
+  const { questionDigest } = (await prepared({ restarts: 'replicated' })).identity;
+  for (const options of [{}, { restarts: 'replicated' as const }]) {
+    const { lesser = [] } = (await prepared({ ...options, allowRecreate: true })).problem;
+    expect(await Promise.all(lesser.map(({ digest }) => digest()))).toEqual([questionDigest]);
+  }
+});
+
 test('a plan has the same bytes whether its floor is known, searched, or searched in stored steps', async () => {
   const snapshot = cluster(30, 2);
   const options: Options = { reserve, restarts: 'replicated' };

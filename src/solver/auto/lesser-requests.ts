@@ -1,7 +1,7 @@
 /** The requests that allow less than a given one. The phase `floor` makes sure that none of them has a better plan. */
 import { questionDigestOf } from '../../model/canonical.ts';
 import { poolNameOf } from '../../model/options/openable.ts';
-import { forbiddenRestarts } from '../../model/options/restarts.ts';
+import { forbiddenRestarts, restartGroups } from '../../model/options/restarts.ts';
 import { defaultAlpha, type Options, type ResolvedOptions, resolveOptions } from '../../model/options.ts';
 import type { LesserRequest, Problem } from '../../model/problem.ts';
 import { totalReplicas } from '../../model/replicas/placement.ts';
@@ -26,7 +26,7 @@ export function problemWithLesser(
     totalReplicas(snapshot.workloads) > MANY_REPLICAS
   )
     return problem;
-  const lesser = withdrawals(options).flatMap((withdrawn): LesserRequest | [] => {
+  const lesser = withdrawals(snapshot, options).flatMap((withdrawn): LesserRequest | [] => {
     const pools = new Set({ ...options, ...withdrawn }.openable?.map(({ name }) => name));
     const closed = problem.isNew?.map((isNew, node) =>
       pools.has(poolNameOf(problem.nodeNames[node])) ? 0 : isNew,
@@ -47,19 +47,21 @@ export function problemWithLesser(
 type Withdrawal = Pick<Options, 'allowRecreate' | 'restarts'> & Pick<ResolvedOptions, 'openable'>;
 
 /** A step back in the order of a report, which is no spot nodes or else fewer restarts, and no new nodes at all. */
-function withdrawals({
-  openable = [],
-  typesPerGroup,
-  allowRecreate,
-  restarts,
-}: ResolvedOptions): Withdrawal[] {
+function withdrawals(snapshot: Snapshot, options: ResolvedOptions): Withdrawal[] {
+  const { openable = [], typesPerGroup, allowRecreate, restarts } = options;
   const noNodes = openable.length > 0 ? [{ openable: [] }] : [];
   const onDemand = openable.filter(({ capacityType }) => capacityType !== 'spot');
   // Under a limit on types, the search ends with its own choice of them, and could not adopt another.
   if (typesPerGroup || (onDemand.length === 0 && openable.length > 0)) return noNodes;
   if (onDemand.length < openable.length) return [{ openable: onDemand }, ...noNodes];
-  if (allowRecreate) return [{ allowRecreate: false }, ...noNodes];
-  return restarts ? [{ restarts: 'none' }, ...noNodes] : noNodes;
+  if (!allowRecreate && !restarts) return noNodes;
+  // `allowRecreate` permits all that `replicated` does, whether or not the request names that too.
+  const oneByOne = { allowRecreate: false, restarts: restarts ?? 'replicated' };
+  const isStep =
+    allowRecreate &&
+    restartGroups(snapshot).size > 0 &&
+    snapshot.workloads.some(forbiddenRestarts(snapshot, oneByOne));
+  return [isStep ? oneByOne : { allowRecreate: false, restarts: 'none' }, ...noNodes];
 }
 
 /** The nodes of the replicas that may move in the problem, but may not restart under these options. */
