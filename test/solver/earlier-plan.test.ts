@@ -38,6 +38,16 @@ test('an unchanged cluster keeps its plan, for a fraction of the work', async ()
   );
 });
 
+test('the gap is compared as the plan states it, whatever fixed costs the bill has', async () => {
+  const fixed = { name: 'fixed', pricePerHour: 500, allocatable: { cpu: 1 }, schedulable: false };
+  const larger = { ...snapshot, nodes: [...snapshot.nodes, fixed] };
+  const options = { reserve, keep: { nodes: ['fixed'] } };
+  const before = await planOf(larger, options);
+  const plan = await planOf(larger, { ...options, from: startFrom(before) });
+  expect(plan.slots).toEqual(before.slots);
+  expect(plan.work).toBeLessThan(before.work / 5);
+});
+
 test('a new pod on a node that the plan empties moves too, and the other moves stay', async () => {
   const [node] = from.emptied ?? [];
   const added = { name: 'added', requests: { cpu: '100m' }, replicas: { [node]: 1 } };

@@ -6,6 +6,8 @@ import { endStateOf, spareNodes } from '../end-state.ts';
 import { type GroupMove, groupFinder, type IsFixed } from '../group-finder.ts';
 import { levelsOf, pinnedNodes } from '../levels.ts';
 import { rankOf, scoreOf } from '../objective.ts';
+import { levelClaims } from '../plan/level-claims.ts';
+import { billOf } from '../plan/money.ts';
 import { rowsOf } from '../schedule.ts';
 import { ScheduleState } from '../state/schedule-state.ts';
 import { sum } from '../sum.ts';
@@ -17,7 +19,7 @@ import { removeOverload } from './packing/node-search.ts';
 import { changeNodes } from './packing/open-close.ts';
 import type { Packing } from './packing/packing.ts';
 import { replicasOf } from './packing/replicas.ts';
-import { gapOf, offer, type State, withoutSurcharges } from './state.ts';
+import { offer, type State, withoutSurcharges } from './state.ts';
 import { Adjustment } from './swaps/adjustment.ts';
 import { Fleets } from './swaps/fleets.ts';
 
@@ -80,16 +82,22 @@ export function* resume(problem: Problem, state: State): Task<void> {
   else yield* schedule(state, packing, annealing, secure);
 }
 
+/** The gap as a plan would state it, with commitments and kept nodes. The earlier plan's gap has that base too. */
+export function statedGap(problem: Problem, found: Schedule, bounds: readonly number[]): number {
+  const levels = levelClaims(problem, scoreOf(problem, found), bounds);
+  return Number(levels.find(({ name }) => name !== 'unmet')?.gap);
+}
+
 /** Tries to win back what the gap of the repaired plan has grown by, through a change of a few nodes. */
 export function* trim({ problem, model }: Context, state: State): Task<void> {
   const { kept, best } = state;
   const { from } = problem;
   if (!kept || !from?.gapPpm) return;
-  const gap = gapOf(problem, { ...state, best: kept });
+  const gap = statedGap(problem, kept, state.bounds);
   const growth = gap - from.gapPpm / 1e6;
   if (growth < TRIM.leastGrowth || ((from.age ?? 0) % TRIM.every > 0 && !needsFullSearch(from, gap))) return;
   const score = scoreOf(problem, kept);
-  const value = withoutSurcharges(problem, levelsOf(problem, score)[0]);
+  const value = levelsOf(problem, score)[0] - score.price + billOf(problem, score.price);
   const adjustment = new Adjustment(problem, state, kept, score.slots);
   const { packing } = adjustment;
   for (const node of spareNodes(problem, kept) ?? []) packing.setOpen(node, true);

@@ -9,7 +9,7 @@ import { keepsLimit } from '../type-limit/choose.ts';
 import type { Context, StageEnd } from './context.ts';
 import { afterStage, isWorthMore } from './effort.ts';
 import { greedyPlan } from './greedy.ts';
-import { chosenPlan, resume, trim } from './resume.ts';
+import { chosenPlan, resume, statedGap, trim } from './resume.ts';
 import { gapOf, initialState, type State } from './state.ts';
 
 /** The state with the repaired earlier plan, or else the greedy one. No work limit may stop before that plan, so its work is charged afterwards. */
@@ -72,7 +72,7 @@ function isSettled(problem: Problem, { best, bounds, isProverDone }: State): boo
 function isKeptGoodEnough(context: Context, state: State): boolean {
   const { problem } = context;
   if (!problem.from || !state.kept || state.phase <= firstBound(context)) return false;
-  return !needsFullSearch(problem.from, gapOf(problem, { ...state, best: state.kept }));
+  return !needsFullSearch(problem.from, statedGap(problem, state.kept, state.bounds));
 }
 
 /** @returns whether a phase is left */
