@@ -204,6 +204,7 @@ test('plans with a drawn reserve and mixed rules pass the checker', { timeout: 6
 
 test.each([
   [12, 1],
+  [12, 6],
   [30, 1],
   [30, 2],
 ])('kube-scheduler seldom strands a pod of a lost node: %i nodes, seed %i', async (nodes, seed) => {

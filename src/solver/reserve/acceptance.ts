@@ -57,17 +57,29 @@ export function requiredOrders(problem: ReservedProblem, scenario: Scenario): re
   return (orders.get(lost) as readonly Order[]).filter((order) => isCrowded || order !== 'crowding');
 }
 
-/** The share of node losses that leave a pod Pending in random orders, and some of them. Each seed stands for an order. */
-export function strandingOf(
-  simulation: Simulation,
-  seeds: readonly number[],
-): { share: number; examples: [Scenario, Order][] } {
+export interface Stranding {
+  /** Of all node losses. */
+  readonly share: number;
+  /** Of the orders, by lost node. */
+  readonly byNode: ReadonlyMap<number, number>;
+  readonly examples: readonly [Scenario, Order][];
+}
+
+/**
+ * How often the loss of a node leaves a pod Pending in random orders. Each seed stands for an order.
+ * @param usual counts only what exceeds this, node by node, so that a safer node does not excuse a frailer one
+ */
+export function strandingOf(simulation: Simulation, seeds: readonly number[], usual?: Stranding): Stranding {
   const losses = simulation.scenarios().filter(({ lost }) => lost >= 0);
-  const failed = losses.map((loss) => seeds.filter((seed) => simulation.pendingSize(loss, -2 - seed) > 0));
+  const failed = losses.map((loss) => {
+    const orders = seeds.map((seed) => -2 - seed).filter((order) => simulation.pendingSize(loss, order) > 0);
+    return orders.slice(Math.round((usual?.byNode.get(loss.lost) ?? 0) * seeds.length));
+  });
   return {
     share: failed.flat().length / seeds.length / simulation.nodes.length,
+    byNode: new Map(losses.map(({ lost }, at) => [lost, failed[at].length / seeds.length])),
     examples: failed.flatMap((some, at) =>
-      some.slice(0, Math.min(3, some.length >> 1)).map((seed): [Scenario, Order] => [losses[at], -2 - seed]),
+      some.slice(0, Math.min(3, some.length >> 1)).map((order): [Scenario, Order] => [losses[at], order]),
     ),
   };
 }

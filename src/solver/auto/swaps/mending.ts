@@ -1,6 +1,6 @@
 import type { Schedule } from '../../../model/problem.ts';
 import { spareNodes } from '../../end-state.ts';
-import { failureOf, startOf, strandingOf } from '../../reserve/acceptance.ts';
+import { failureOf, type Stranding, startOf, strandingOf } from '../../reserve/acceptance.ts';
 import { lossOf, podsOf, type ReservedProblem, type Scenario } from '../../reserve/scenarios.ts';
 import { type Order, Simulation } from '../../reserve/simulation.ts';
 import { rowsOf } from '../../schedule.ts';
@@ -41,7 +41,7 @@ export class Mending {
   readonly #losses: (Scenario | undefined)[];
   #watched: Watched[] = [];
   #moveCost = MOVE_COST;
-  #strandingToday: number | undefined;
+  #today: Stranding | undefined;
 
   constructor(problem: ReservedProblem, packing: Packing, swaps: Swaps) {
     this.#problem = problem;
@@ -102,20 +102,19 @@ export class Mending {
 
   /**
    * A search learns fixed orders by heart, so this tests fresh ones. Some that fail are watched from then on. A robust
-   * plan strands pods hardly more often than today, and a tolerable one no more often than the plan to beat.
+   * plan adds hardly any stranded pods to those of today, and a tolerable one no more than the plan to beat.
    */
   testFresh(best: Schedule): 'robust' | 'tolerable' | 'frail' {
     const problem = this.#problem;
-    const shareIn = (other: Simulation): number => strandingOf(other, this.#freshSeeds()).share;
+    this.#today ??= strandingOf(startOf(problem), this.#freshSeeds());
+    const addedIn = (other: Simulation): Stranding => strandingOf(other, this.#freshSeeds(), this.#today);
     this.#simulation.sortNodes();
-    const { share, examples } = strandingOf(this.#simulation, this.#freshSeeds());
+    const { share, examples } = addedIn(this.#simulation);
     if (share <= FRESH.share) return 'robust';
-    this.#strandingToday ??= shareIn(startOf(problem));
-    if (share <= this.#strandingToday + FRESH.share) return 'robust';
     for (const [scenario, order] of examples)
       this.#watched.unshift({ scenario, order, weight: 1, stranded: -1 });
-    const toBeat = shareIn(new Simulation(problem, [...rowsOf(best)], spareNodes(problem, best) ?? []));
-    return share <= toBeat ? 'tolerable' : 'frail';
+    const toBeat = addedIn(new Simulation(problem, [...rowsOf(best)], spareNodes(problem, best) ?? []));
+    return share <= toBeat.share ? 'tolerable' : 'frail';
   }
 
   takeWork(): number {
