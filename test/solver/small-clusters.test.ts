@@ -73,6 +73,13 @@ test.each([[[8, 8, 8, 8, 8, 8]], [[4, 8, 16, 8, 16, 4]]])(
   },
 );
 
+test('a workload that is exempt on one node still proves the nodes of the other zones necessary', async () => {
+  const { nodes, workloads } = zoned([8, 8, 8, 8, 8, 8], { n0: 1, n1: 1, n2: 1 });
+  const pinned = { name: 'pinned', movable: false, requests: { cpu: '7500m' }, replicas: { n3: 1 } };
+  const plan = await planOf({ snapshot: { nodes, workloads: [...workloads, pinned] }, options: { reserve } });
+  expect([plan.status, plan.slots]).toEqual(['optimal', []]);
+});
+
 test('a zone that may lose its only replica needs no second node', async () => {
   const plan = await planOf({
     snapshot: zoned([8, 8, 8, 8, 8, 8], { n0: 1, n1: 1 }),

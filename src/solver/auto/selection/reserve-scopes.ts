@@ -14,7 +14,7 @@ const MOST_SCOPES = 16;
 const MOST_UNITS = { scope: 4, zone: 1 };
 /** A row in whole units says little more than the plain one once a node holds this many. */
 const UNITS_PER_NODE = 8;
-/** Up to this many nodes in use, a scope also gets a cut for the loss of its largest one. */
+/** Up to this many nodes in use, a scope also gets cuts for the loss of single ones. */
 const FEW_NODES = 12;
 
 /** Nodes that some pods are restricted to, such as a tainted pool, all untainted nodes, or those of one zone. */
@@ -54,6 +54,7 @@ export function scopeRows(fleet: Fleet, problem: ReservedProblem, capacity: Floa
       rows.afterLoss.push(row);
       rows.cuts.push(...linearized(fleet, row));
     }
+    if (scope.isLosable) rows.cuts.push(...cutsByLostNode(fleet, problem, scope, capacity, exempt.size));
     if (scope.spread) continue;
     const movable = Map.groupBy(
       scope.groups.filter((group) => groupMovable[group]),
@@ -116,6 +117,29 @@ function lossRows(
       const nodes = cut.nodes.map((amount) => Math.min(amount, least));
       return least > 0 ? [{ ...cut, nodes, least, isCapacity: unit === 1 && !scope.spread }] : [];
     });
+  });
+}
+
+/**
+ * A workload that is exempt on some node is missing from the rows for any loss. It still needs room after the loss of
+ * the other nodes, so each of a few nodes gets the rows without it, which also hold if it is not in use.
+ * @param exemptAnywhere how many workloads are missing there
+ */
+function cutsByLostNode(
+  fleet: Fleet,
+  problem: ReservedProblem,
+  scope: Scope,
+  capacity: Float64Array,
+  exemptAnywhere: number,
+): Inequality[] {
+  const { exempt, rescheduled } = problem.reserve;
+  const single = [...fleet.columns.entries()].filter(([, { most }]) => most === 1);
+  if (single.length > FEW_NODES) return [];
+  return single.flatMap(([column, { nodes }]) => {
+    const own = exempt.get(nodes[0]) ?? new Set();
+    if (!scope.allowed[nodes[0]] || own.size === exemptAnywhere) return [];
+    const rows = lossRows(fleet, problem, scope, capacity, (w) => rescheduled[w] === 1 && !own.has(w));
+    return rows.map((row) => ({ ...row, nodes: row.nodes.with(column, 0), isCapacity: false }));
   });
 }
 
