@@ -18,7 +18,12 @@ test.each([
 
 test('--time-limit also stops the further steps, after a plan that ended in time', async () => {
   const nodes = ['a', 'b'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 4 } }));
-  const workloads = nodes.map(({ name }) => ({ name, mode: 'recreate', requests: { cpu: 1 }, replicas: { [name]: 1 } }));
+  const workloads = nodes.map(({ name }) => ({
+    name,
+    mode: 'recreate',
+    requests: { cpu: 1 },
+    replicas: { [name]: 1 },
+  }));
   const planned = vi.spyOn(Search.prototype, 'plan');
   const { out } = await restow('plan', file({ nodes, workloads }), '--time-limit', '1h', '-o', 'report');
   expect(JSON.parse(out).steps).toContainEqual(expect.objectContaining({ id: 'restarts', status: 'saves' }));
