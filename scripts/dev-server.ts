@@ -1,5 +1,7 @@
 /** The Worker and its database on this machine: wrangler with an embedded SQLite. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
@@ -155,13 +157,22 @@ export async function isFree(port: number): Promise<boolean> {
   return free;
 }
 
+/** Below the ports that systems hand out themselves (Linux starts at 32768), and below Kubernetes' node ports. */
+const PORTS = { first: 20_000, end: 30_000 };
+
+/**
+ * A TCP port for a program that may take seconds to bind it. A port from `listen(0)` can go to another listener
+ * meanwhile. The UDP port of the same number stays bound until this process ends, so no other caller gets this one.
+ */
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  if (address === null || typeof address === 'string') throw new Error('no TCP port');
-  return address.port;
+  for (let attempt = 0; attempt < 100; attempt++) {
+    const port = randomInt(PORTS.first, PORTS.end);
+    const claim = createSocket('udp4').bind(port, '127.0.0.1').unref();
+    const isClaimed = await once(claim, 'listening').catch(() => undefined);
+    if (isClaimed && (await isFree(port))) return port;
+    claim.close();
+  }
+  throw new Error(`no free TCP port from ${PORTS.first} to ${PORTS.end - 1}`);
 }
 
 /**
