@@ -85,10 +85,27 @@ const names = process.argv
   .filter((argument) => argument !== '--long')
   .flatMap((name) => (Object.hasOwn(GROUPS, name) ? GROUPS[name] : [name]));
 
+/** What the failed suites printed. It is repeated at the end, as a CI service may keep only that part of a log. */
+const failures: string[] = [];
+const LINES_PER_FAILURE = 60;
+
+/** The last lines of a suite's output, without those of passed tests and without blank ones. */
+function telling(output: string): string {
+  return stripVTControlCharacters(output)
+    .split('\n')
+    .filter((line) => !/^(ok |\s*$)/.test(line))
+    .slice(-LINES_PER_FAILURE)
+    .map((line) => line.slice(0, 300))
+    .join('\n');
+}
+
 /** @param isConcurrent holds the output back until the suite ends, to keep it together */
 async function run(suite: string, args: readonly string[], isConcurrent = false): Promise<Result> {
-  const held: string[] = [];
-  const print = (text: string) => (isConcurrent ? held.push(text) : process.stdout.write(text));
+  let printed = '';
+  const print = (text: string, stream: NodeJS.WriteStream = process.stdout): void => {
+    printed += text;
+    if (!isConcurrent) stream.write(text);
+  };
   if (isConcurrent) console.log(`-- started ${suite}`);
   print(`== npm run ${suite}\n`);
   const npm = process.env['npm_execpath'];
@@ -97,16 +114,16 @@ async function run(suite: string, args: readonly string[], isConcurrent = false)
   const started = performance.now();
   const child = spawn(process.execPath, [npm, 'run', '-s', script, '--', ...name, ...args], {
     env: { ...process.env, ...(isLong && { RESTOW_LONG: '1' }) },
-    stdio: ['ignore', 'pipe', isConcurrent ? 'pipe' : 'inherit'],
+    stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
-  child.stderr?.setEncoding('utf8').on('data', print);
-  child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+  child.stderr.setEncoding('utf8').on('data', (text: string) => print(text, process.stderr));
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
     print(text);
     output += text;
   });
   const status = await new Promise((resolve) => child.on('close', resolve));
-  process.stdout.write(held.join(''));
+  if (isConcurrent) process.stdout.write(printed);
   const summary = stripVTControlCharacters(output)
     .split('\n')
     .findLast((line) => /^(\d+ passed, \d+ failed|\s+Tests\s)/.test(line));
@@ -114,6 +131,7 @@ async function run(suite: string, args: readonly string[], isConcurrent = false)
   const passed = UNCOUNTED.has(suite) ? Number(status === 0) : count('passed');
   // A crash, or a suite that ran nothing, is a failure too.
   const failed = count('failed') || Number(status !== 0 || passed === 0);
+  if (failed > 0) failures.push(`== ${suite} failed\n${telling(printed)}`);
   const seconds = Math.round((performance.now() - started) / 1000);
   return SAMPLING.has(suite)
     ? {
@@ -150,6 +168,7 @@ else {
   await drain(chosen(LAST));
 }
 
+if (results.length > 1) for (const failure of failures) console.log(failure);
 console.table(results);
 const total = (key: 'passed' | 'failed' | 'samples'): number =>
   results.reduce((sum, result) => sum + result[key], 0);
