@@ -15,6 +15,7 @@ import { NANO_EXPONENT } from '../model/quantity.ts';
 import { countReplicas } from '../model/replicas/placement.ts';
 import { DEFAULT_CURRENCY, type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { ObjectIndex } from './object-index.ts';
+import { withoutPins } from './solve-request.ts';
 
 export interface CatalogSettings extends Pick<Given, 'prices' | 'currency'> {
   /** The instance types on offer. Default: those of `prices`, or without any the built-in ones. */
@@ -51,7 +52,8 @@ export function alternativesOf(
   };
   const build = (): Offers => {
     try {
-      return offersOf(cluster.snapshot, objects, settings);
+      // The step for restarts unpins these, and its flags must lead to the same shortlist of types.
+      return offersOf(withoutPins(cluster.snapshot, restartable), objects, settings);
     } catch (error) {
       if (!(error instanceof ReadError) || settings.catalog) throw error;
       return { offers: [], notes: [error.message.slice(0, 2_000)] };

@@ -67,9 +67,15 @@ export function withPermissions({ snapshot, options }: PlanRequest, permissions:
 function withoutEmptyDirPins(snapshot: Snapshot): Snapshot {
   const { assumptions: { unpin = [], ...assumed } = {}, alternatives } = snapshot;
   if (!alternatives?.restartable || unpin.includes('empty-dir')) return snapshot;
-  const freed = withWorkloads(
+  const freed = withoutPins(snapshot, alternatives.restartable);
+  return { ...freed, ...assumptionsField({ ...assumed, unpin: [...unpin, 'empty-dir'] }) };
+}
+
+/** The snapshot in which all replicas of these workloads may move. */
+export function withoutPins(snapshot: Snapshot, refs: readonly string[]): Snapshot {
+  return withWorkloads(
     snapshot,
-    alternatives.restartable,
+    refs,
     ({ movable: _, movableReason: __, restarts: ___, replicas, ...workload }) => ({
       ...workload,
       replicas: Array.isArray(replicas)
@@ -77,7 +83,6 @@ function withoutEmptyDirPins(snapshot: Snapshot): Snapshot {
         : replicas,
     }),
   );
-  return { ...freed, ...assumptionsField({ ...assumed, unpin: [...unpin, 'empty-dir'] }) };
 }
 
 function withWorkloads(

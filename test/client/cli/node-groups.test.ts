@@ -155,6 +155,21 @@ test('the steps give a node group one new type, and say what a free mix adds', a
   expect(Number(freeMix?.monthlySaving)).toBeCloseTo(Number(monthlyCost) - Number(mixed.monthlyBill.after));
 });
 
+test('the flags of the step for restarts give its plan, on a type that only the unpinned pod needs', async () => {
+  const scratch = { volumes: [{ name: 'tmp', emptyDir: {} }] };
+  const dump = file(
+    list(
+      machine('n1', 'r6i.16xlarge', { [GROUP]: 'shop' }),
+      deployment('web', ['n1']),
+      statefulSet('db', ['n1'], requesting({ cpu: '3', memory: '100Gi' }, scratch)),
+    ),
+  );
+  const step = (await report(dump)).steps.find(({ id }) => id === 'restarts');
+  expect(step).toMatchObject({ status: 'saves', flags: expect.arrayContaining(['--unpin']) });
+  const { monthlyBill } = await report(dump, ...(step?.flags ?? []), '--steps', 'none');
+  expect(monthlyBill.after).toBe(step?.monthlyCost);
+});
+
 test('the first step that opens nodes says so, when instance types alone save nothing', async () => {
   const dump = file(list(machine('n1', 'r6i.4xlarge', { [GROUP]: 'shop' }), statefulSet('db', ['n1'])));
   expect((await report(dump)).steps.slice(1, 3)).toMatchObject([
