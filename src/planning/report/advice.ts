@@ -102,11 +102,13 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
   if (warnings.some(({ code }) => code === 'minimum-saving'))
     return 'the best plan saves less than the minimum saving';
   const { maxMoves } = plan.options;
+  const open = unsettled(plan);
   // The pods of such a node would fit elsewhere, so what keeps the other nodes is not the reason.
   if (reasons.some(({ kind }) => kind === 'other')) {
     if (maxMoves === 0) return 'the options allow no move';
+    // `binding` says only that the limit may exclude a plan. A large gap leaves room for one within it.
     if (plan.binding.includes('maxMoves'))
-      return `no node can be freed within the limit of ${counted(maxMoves, 'moves')}`;
+      return open ?? `no node can be freed within the limit of ${counted(maxMoves, 'moves')}`;
   }
   const free = reasons.filter(({ kind }) => kind !== 'protected');
   if (free.length === 0)
@@ -115,7 +117,6 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
       : 'every node is protected from removal';
   if (reasons.every(({ kind }) => kind === 'zone'))
     return 'each zone needs two nodes to survive the loss of one';
-  const open = unsettled(plan);
   if (open) return open;
   // If some node's pods would fit, a lack of room on the others is not the reason.
   const isReserved = plan.binding.includes('reserve') && free.some(({ kind }) => kind === 'other');

@@ -292,6 +292,20 @@ test('with nothing to save, a limit on moves is named before the pods that canno
   expect(text).toMatch(/^Nothing to save as it is: no node can be freed within the limit of 1 move /);
 });
 
+test('a search that ends early does not blame the limit on moves', async () => {
+  const nodes = ['a', 'b', 'c'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 10 } }));
+  const workloads = [
+    { name: 'left', requests: { cpu: 6 }, replicas: { a: 1 } },
+    { name: 'right', requests: { cpu: 4 }, replicas: { b: 1 } },
+    { name: 'web', requests: { cpu: 1 }, replicas: { b: 2, c: 6 } },
+  ];
+  const flags = [file({ nodes, workloads }), '--max-moves', '3'];
+  expect((await plan(...flags)).objective.moves).toBeGreaterThan(0);
+  const { headline, plan: early } = await report(...flags, '--work-limit', '1');
+  expect([early.objective.moves, early.binding]).toEqual([0, expect.arrayContaining(['maxMoves'])]);
+  expect(headline).toMatch(/^Nothing to save as it is: the search found no plan, but one may save up to/);
+});
+
 test('each step builds on the steps in force, and the next command says what to change first', async () => {
   const offer = (kind: string, name: string, pricePerHour: number, capacityType = 'on-demand') => ({
     kind,
