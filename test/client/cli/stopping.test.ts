@@ -1,5 +1,5 @@
+import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
-import { Search } from '../../../client/planning/progress.ts';
 import { run } from '../../../client/run.ts';
 import { Plan } from '../../../src/model/plan.ts';
 import { harness } from './harness.ts';
@@ -16,21 +16,27 @@ test.each([
   expect(await plan(snapshot, '--work-limit', limit)).toEqual(JSON.parse(out));
 });
 
-test('--time-limit also stops the further steps, after a plan that ended in time', async () => {
-  const nodes = ['a', 'b'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 4 } }));
-  const workloads = nodes.map(({ name }) => ({
-    name,
-    mode: 'recreate',
-    requests: { cpu: 1 },
-    replicas: { [name]: 1 },
-  }));
-  const planned = vi.spyOn(Search.prototype, 'plan');
-  const { out } = await restow('plan', file({ nodes, workloads }), '--time-limit', '1h', '-o', 'report');
-  expect(JSON.parse(out).steps).toContainEqual(expect.objectContaining({ id: 'restarts', status: 'saves' }));
-  expect(planned).toHaveBeenCalledWith(
-    expect.objectContaining({ options: expect.objectContaining({ allowRecreate: true }) }),
-  );
-  planned.mockRestore();
+test('--time-limit also cuts a further step short, after a plan that ended in time', async () => {
+  const { workloads, ...rest } = JSON.parse(readFileSync(snapshot, 'utf8'));
+  const recreated = file({ ...rest, workloads: workloads.map((each) => ({ ...each, mode: 'recreate' })) });
+  const stepAfter = async (hours: number) => {
+    const now = performance.now.bind(performance);
+    const clock = vi.spyOn(performance, 'now');
+    const printed: string[] = [];
+    await run(['plan', recreated, '--time-limit', '1h', '--steps', 'restarts', '-o', 'report'], {
+      out: (text) => printed.push(text),
+      say: () => {},
+      status(text) {
+        if (text.startsWith('Trying further')) clock.mockImplementation(() => now() + hours * 3_600_000);
+      },
+      confirm: async () => false,
+      env: {},
+    }).finally(() => clock.mockRestore());
+    return JSON.parse(printed.join('')).steps[1].plan;
+  };
+  const [inTime, late] = [await stepAfter(0), await stepAfter(2)];
+  expect(late.stoppedBy).toBe('work-limit');
+  expect(late.work).toBeLessThan(inTime.work);
 });
 
 test('Ctrl-C during the progress display prints the best plan so far', async () => {
