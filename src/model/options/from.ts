@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
+import { priceLevel } from '../plan/objective.ts';
 import { byName } from '../replicas/placement.ts';
 import { refKey } from '../snapshot.ts';
 import { NodeName } from '../values/names.ts';
@@ -74,7 +75,7 @@ interface Earlier {
 export function startFrom(plan: Earlier): From {
   const { slots, reserve, objective, options, stoppedBy, work = 0 } = plan;
   const isCutShort = (stoppedBy === 'work-limit' || stoppedBy === 'stopped') && work < LEAST_WORK;
-  const level = objective?.levels.find(({ name }) => name !== 'unmet');
+  const level = priceLevel(objective?.levels ?? []);
   const gap = Math.min(1, Math.max(0, Number(level?.gap) || 0));
   const isRepaired = options?.from && !needsFullSearch(options.from, gap) && !leavesEarlier(plan);
   const last = isRepaired ? options.from : undefined;

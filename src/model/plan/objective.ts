@@ -22,6 +22,11 @@ export const Level = z
   .meta({ id: 'Level' });
 export type Level = z.infer<typeof Level>;
 
+/** The first level that counts money. Only `unmet` comes before it. */
+export function priceLevel<T extends { readonly name?: string }>(levels: readonly T[]): T | undefined {
+  return levels.find(({ name }) => name !== 'unmet');
+}
+
 export const Score = z
   .strictObject({
     moves: z.int(),

@@ -4,6 +4,7 @@ import { billOf } from '../../model/bill/statement.ts';
 import { formatDecimal, formatMoney } from '../../model/decimal.ts';
 import { forbiddenRestarts, permitsRestarts, restartsFor } from '../../model/options/restarts.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
+import { priceLevel } from '../../model/plan/objective.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { totalReplicas } from '../../model/replicas/placement.ts';
@@ -219,7 +220,7 @@ function alphaOf({ options: { objective } }: Plan): bigint {
 
 /** The level that holds the price. */
 function levelOf({ objective: { levels } }: Plan): Level {
-  return levels.find(({ name }) => name !== 'unmet') ?? levels[0];
+  return priceLevel(levels) ?? levels[0];
 }
 
 /**

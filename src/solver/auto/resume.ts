@@ -1,6 +1,7 @@
 /** The option `from`: keeps the moves of an earlier plan that still hold, and repairs the rest. */
 import { LIMITS } from '../../model/limits.ts';
 import { CLEAR_GAIN_PPM, needsFullSearch } from '../../model/options/from.ts';
+import { priceLevel } from '../../model/plan/objective.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { endStateOf, spareNodes } from '../end-state.ts';
 import { type GroupMove, groupFinder, type IsFixed } from '../group-finder.ts';
@@ -85,7 +86,7 @@ export function* resume(problem: Problem, state: State): Task<void> {
 /** The gap as a plan would state it, with commitments and kept nodes. The earlier plan's gap has that base too. */
 export function statedGap(problem: Problem, found: Schedule, bounds: readonly number[]): number {
   const levels = levelClaims(problem, scoreOf(problem, found), bounds);
-  return Number(levels.find(({ name }) => name !== 'unmet')?.gap);
+  return Number(priceLevel(levels)?.gap);
 }
 
 /** Tries to win back what the gap of the repaired plan has grown by, through a change of a few nodes. */
