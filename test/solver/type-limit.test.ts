@@ -46,6 +46,31 @@ test('a reserve for node loss makes a smaller type the best, although it costs m
   expect(await bestWith(options.reserve)).toBe('cores-4-new-1');
 });
 
+test('under a reserve for node loss, a type in all zones goes before a slightly cheaper one in one zone', async () => {
+  const zones = ['a', 'b', 'c'];
+  const pool = (type: string, location: string, pricePerHour: string) => ({
+    name: `${type}-${location}`,
+    count: 5,
+    location,
+    pricePerHour,
+    allocatable: { cpu: 4 },
+    labels: { 'node.kubernetes.io/instance-type': type },
+  });
+  const openable = [pool('local', 'a', '3.8'), ...zones.map((zone) => pool('common', zone, '4'))];
+  const zonal = {
+    ...snapshot,
+    nodes: snapshot.nodes.map((node, i) => ({ ...node, location: zones[i % 3] })),
+  };
+  const bestWith = async (reserve: Options['reserve']) => {
+    const { problem } = await prepare(zonal, { ...options, openable, reserve }, 'test');
+    const limit = problem.typeLimit as TypeLimit;
+    const mix = toSchedule([[0, problem.nodeNames.indexOf('local-a-new-1'), 1, 1]]);
+    return problem.nodeNames[limit.groups[0][rankedTypes(problem, limit, mix)[0][0]][0]];
+  };
+  expect(await bestWith('none')).toBe('local-a-new-1');
+  expect(await bestWith(options.reserve)).toBe('common-a-new-1');
+});
+
 test('a search that is stored after every short step chooses the same types', async () => {
   const openable = catalogOf(machineTypes(2), 5);
   const { problem, strategy } = await prepare(

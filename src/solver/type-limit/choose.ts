@@ -6,6 +6,8 @@ import { sum } from '../sum.ts';
 
 /** A reserve for node loss takes about this many nodes, which speaks for the smaller of two types with one unit price. */
 const SPARE_NODES = 2.5;
+/** Such a reserve needs room in every zone. A type counts this much dearer for each zone that does not offer it. */
+const PER_MISSING_ZONE = 1 / 3;
 
 /** Positions in `TypeLimit.groups`, [group]. */
 export type Types = readonly (readonly number[])[];
@@ -36,13 +38,16 @@ export function rankedTypes(problem: Problem, limit: TypeLimit, mix: Schedule): 
     const members = new Set(types.flat());
     const rows = [...rowsOf(mix)].filter(([, target]) => members.has(target));
     const byLocation = Map.groupBy(rows, ([, target]) => problem.location[target]);
-    const spares = (node: number): number =>
-      rows.length > 0 && problem.reserve?.losable[node] ? SPARE_NODES * problem.bill[node] : 0;
-    const costs = types.map(
-      (nodes) =>
-        sum(Array.from(byLocation, ([location, some]) => costOn(problem, nodes, location, some))) +
-        spares(nodes[0]),
-    );
+    const zonesOf = (nodes: Iterable<number>): number =>
+      new Set(Array.from(nodes, (node) => problem.location[node])).size;
+    const zones = zonesOf(members);
+    const costs = types.map((nodes) => {
+      const cost = sum(Array.from(byLocation, ([location, some]) => costOn(problem, nodes, location, some)));
+      if (rows.length === 0 || !problem.reserve?.losable[nodes[0]]) return cost;
+      return (
+        (cost + SPARE_NODES * problem.bill[nodes[0]]) * (1 + PER_MISSING_ZONE * (zones - zonesOf(nodes)))
+      );
+    });
     const ranked = [...types.keys()].sort((a, b) => costs[a] - costs[b]);
     // Further types must complement the first, as those of the mix do.
     return limit.most === 1
