@@ -59,6 +59,11 @@ function* instances(seed: number, files: readonly string[]): Generator<[name: st
   for (const nodes of [12, 16, 50])
     yield [`long-${nodes}-reserve`, fleet(nodes, 'rules', { ...RESERVE, workLimit: 3_000_000 })];
   yield ['long', { snapshot: drawShape('large-pods', 12, seed).snapshot, options: { workLimit: 8_000_000 } }];
+  const { snapshot: sound, options: repair } = fleet(30, 'rules', { repair: true });
+  const nodes = sound.nodes.map((node, i) =>
+    i % 5 > 0 ? node : { ...node, allocatable: { ...node.allocatable, cpu: '1' } },
+  );
+  yield ['repair-30', { snapshot: { ...sound, nodes }, options: repair }];
   for (const file of files) {
     const read = readQuestion({ snapshot: JSON.parse(readFileSync(file, 'utf8')) });
     if ('errors' in read) throw new Error(`${file}: ${read.errors[0].message}`);
