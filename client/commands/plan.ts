@@ -115,7 +115,7 @@ async function runPlan(
       ...(limit !== undefined && { workLimit: limit }),
     }).catch(byFlag);
   };
-  const report = async (): Promise<Report> => {
+  const withSteps = async (): Promise<Report> => {
     terminal.status?.('Trying further steps...');
     if (search.isOutOfTime) return reportOn(solved);
     const { snapshot } = request;
@@ -125,6 +125,13 @@ async function runPlan(
     const first = { ...solved, request: { ...request, snapshot: offered } };
     if (rules.milliseconds !== undefined) return completeReport(first, (each) => search.plan(each));
     return planner === embedded ? localReport(first) : completeReport(first, (each) => planner.plan(each));
+  };
+  const report = async (): Promise<Report> => {
+    const found = await withSteps();
+    const hasSteps = !answer.options.makeRoom && !request.options.steps?.every((id) => id === 'none');
+    if (search.isOutOfTime && hasSteps)
+      terminal.say(`${search.stoppedBy} cut the further steps short, so they may save more than shown.`);
+    return found;
   };
   const isTable = !render && values.output !== 'json' && values.output !== 'yaml';
   if (render) {

@@ -6,6 +6,7 @@ import { harness } from './harness.ts';
 
 const { file, restow, plan } = harness();
 const snapshot = file((await restow('workload', '--kind', 'planted', '--nodes', '60', '--kept', '30')).out);
+const CUT_SHORT = '--time-limit cut the further steps short';
 
 test.each([
   ['--gap', '99%'],
@@ -18,25 +19,36 @@ test.each([
 
 test('--time-limit also cuts a further step short, after a plan that ended in time', async () => {
   const { workloads, ...rest } = JSON.parse(readFileSync(snapshot, 'utf8'));
-  const recreated = file({ ...rest, workloads: workloads.map((each) => ({ ...each, mode: 'recreate' })) });
+  const recreated = file({
+    ...rest,
+    workloads: workloads.map((each: object) => ({ ...each, mode: 'recreate' })),
+  });
   const stepAfter = async (hours: number) => {
     const now = performance.now.bind(performance);
     const clock = vi.spyOn(performance, 'now');
-    const printed: string[] = [];
+    const [printed, said]: string[][] = [[], []];
     await run(['plan', recreated, '--time-limit', '1h', '--steps', 'restarts', '-o', 'report'], {
       out: (text) => printed.push(text),
-      say: () => {},
+      say: (text) => said.push(text),
       status(text) {
         if (text.startsWith('Trying further')) clock.mockImplementation(() => now() + hours * 3_600_000);
       },
       confirm: async () => false,
       env: {},
     }).finally(() => clock.mockRestore());
-    return JSON.parse(printed.join('')).steps[1].plan;
+    return { ...JSON.parse(printed.join('')).steps[1].plan, said: said.join() };
   };
   const [inTime, late] = [await stepAfter(0), await stepAfter(2)];
   expect(late.stoppedBy).toBe('work-limit');
   expect(late.work).toBeLessThan(inTime.work);
+  expect([inTime.said, late.said]).toEqual(['', expect.stringContaining(CUT_SHORT)]);
+});
+
+test('a plan that takes the whole time limit says that the steps are missing', async () => {
+  expect((await restow('plan', snapshot, '--time-limit', '1ns')).err).toContain(CUT_SHORT);
+  expect((await restow('plan', snapshot, '--time-limit', '1ns', '--steps', 'none')).err).not.toContain(
+    CUT_SHORT,
+  );
 });
 
 test('Ctrl-C during the progress display prints the best plan so far', async () => {
