@@ -5,6 +5,7 @@
 
 import { applyPlan } from '../model/apply-plan.ts';
 import { isItemized } from '../model/bill/statement.ts';
+import { money } from '../model/decimal.ts';
 import { inForce, targetNodes } from '../model/options/in-force.ts';
 import { isInPool } from '../model/options/pools.ts';
 import { forbiddenRestarts } from '../model/options/restarts.ts';
@@ -39,6 +40,7 @@ export interface SimpleReason {
     | 'no-node'
     | 'zone'
     | 'no-room'
+    | 'move-price'
     | 'other';
   readonly message: string;
 }
@@ -235,12 +237,19 @@ class FinalPlacement {
     return undefined;
   }
 
-  fallbackReason({ name }: Node): SimpleReason {
+  fallbackReason({ name, pricePerHour }: Node): SimpleReason {
     const pods = this.#hosted.get(name)?.length ?? 0;
     const arrivals = this.#arrivals.get(name)?.length ?? 0;
     if (pods === 0) return { kind: 'other', message: 'it is empty, and kept as spare capacity' };
     if (arrivals > 0)
       return { kind: 'no-room', message: `it takes ${counted(arrivals, 'pods')} from other nodes` };
+    const { objective } = this.#plan.options;
+    const alpha = objective.kind === 'weighted' ? money(objective.alpha) : 0n;
+    if (pricePerHour !== undefined && alpha * BigInt(pods) > money(pricePerHour))
+      return {
+        kind: 'move-price',
+        message: `moving its ${counted(pods, 'pods')} counts for more than its price`,
+      };
     const found =
       this.#plan.status === 'optimal' ? 'no better plan moves' : 'the search found no better plan that moves';
     return {

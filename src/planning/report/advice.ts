@@ -95,6 +95,7 @@ const KEEPERS: Partial<Record<SimpleReason['kind'], string>> = {
   traffic: 'the cost of traffic keeps',
   zone: 'zone spreads that must survive a node loss keep',
   'no-node': 'pods that may run nowhere else keep',
+  'move-price': 'the price of a move (--alpha) keeps',
 };
 
 function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readonly SimpleReason[]): string {
@@ -121,15 +122,20 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
   // If some node's pods would fit, a lack of room on the others is not the reason.
   const isReserved = plan.binding.includes('reserve') && free.some(({ kind }) => kind === 'other');
   const telling = free.filter(({ kind }) => !isReserved || kind !== 'no-room');
-  const [[kind, { length }]] = [...Map.groupBy(telling, (reason) => reason.kind)].sort(
-    (a, b) => b[1].length - a[1].length,
-  );
+  const byKind = Map.groupBy(telling, (reason) => reason.kind);
+  const [[kind, { length }]] = [...byKind].sort((a, b) => b[1].length - a[1].length);
   const some = keptText(length, free.length, reasons.length);
-  if (KEEPERS[kind]) return `${KEEPERS[kind]} ${some}`;
   if (kind === 'no-room') return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
-  if (plan.options.reserve)
-    return `the reserve for rollouts and node loss, or a placement rule, keeps ${some}`;
-  return `the placement rules and the cost of moves keep ${some}`;
+  const keeperOf = (each: SimpleReason['kind']): string =>
+    KEEPERS[each] ??
+    (plan.options.reserve
+      ? 'the reserve for rollouts and node loss, or a placement rule, keeps'
+      : 'the placement rules and the cost of moves keep');
+  // An option keeps these nodes, so they may be freed although the most frequent reason remains.
+  const optional = (['move-price', 'other'] as const).find((each) => byKind.has(each));
+  const also =
+    optional && optional !== kind ? `, and ${keeperOf(optional)} ${byKind.get(optional)?.length}` : '';
+  return `${keeperOf(kind)} ${some}${also}`;
 }
 
 /** Such as `2 nodes; 1 is protected`. @param free how many nodes are not protected from removal */

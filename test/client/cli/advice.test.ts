@@ -292,6 +292,22 @@ test('with nothing to save, a limit on moves is named before the pods that canno
   expect(text).toMatch(/^Nothing to save as it is: no node can be freed within the limit of 1 move /);
 });
 
+test.each([
+  [['--alpha', '0.6'], 'the price of a move (--alpha) keeps 1'],
+  [['--reserve', 'node-loss'], 'the reserve for rollouts and node loss, or a placement rule, keeps 1'],
+])('beside pods that cannot move, the headline names what %s keeps', async (flags, rest) => {
+  const nodes = ['a', 'b', 'c'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 8 } }));
+  const workloads = [
+    { name: 'db', movable: false, requests: { cpu: 4 }, replicas: { a: 1, b: 1 } },
+    { name: 'web', requests: { cpu: 3 }, replicas: { c: 2 } },
+  ];
+  const snapshot = file({ nodes, workloads });
+  expect((await plan(snapshot)).objective.moves).toBe(2);
+  expect((await report(snapshot, ...flags)).headline).toBe(
+    `Nothing to save as it is: pods that cannot move keep 2 of 3 nodes, and ${rest}`,
+  );
+});
+
 test('a search that ends early does not blame the limit on moves', async () => {
   const nodes = ['a', 'b', 'c'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 10 } }));
   const workloads = [
