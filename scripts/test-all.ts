@@ -90,7 +90,7 @@ const failures: string[] = [];
 const LINES_PER_FAILURE = 60;
 
 /** The last lines of a suite's output, without those of passed tests and without blank ones. */
-function telling(output: string): string {
+function tailOf(output: string): string {
   return stripVTControlCharacters(output)
     .split('\n')
     .filter((line) => !/^(ok |\s*$)/.test(line))
@@ -131,7 +131,7 @@ async function run(suite: string, args: readonly string[], isConcurrent = false)
   const passed = UNCOUNTED.has(suite) ? Number(status === 0) : count('passed');
   // A crash, or a suite that ran nothing, is a failure too.
   const failed = count('failed') || Number(status !== 0 || passed === 0);
-  if (failed > 0) failures.push(`== ${suite} failed\n${telling(printed)}`);
+  if (failed > 0) failures.push(`== ${suite} failed\n${tailOf(printed)}`);
   const seconds = Math.round((performance.now() - started) / 1000);
   return SAMPLING.has(suite)
     ? {

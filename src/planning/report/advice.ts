@@ -124,7 +124,6 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
   const telling = free.filter(({ kind }) => !isReserved || kind !== 'no-room');
   const byKind = Map.groupBy(telling, (reason) => reason.kind);
   const [[kind, { length }]] = [...byKind].sort((a, b) => b[1].length - a[1].length);
-  const some = keptText(length, free.length, reasons.length);
   if (kind === 'no-room') return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
   const keeperOf = (each: SimpleReason['kind']): string =>
     KEEPERS[each] ??
@@ -135,7 +134,7 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
   const optional = (['move-price', 'other'] as const).find((each) => byKind.has(each));
   const also =
     optional && optional !== kind ? `, and ${keeperOf(optional)} ${byKind.get(optional)?.length}` : '';
-  return `${keeperOf(kind)} ${some}${also}`;
+  return `${keeperOf(kind)} ${keptText(length, free.length, reasons.length)}${also}`;
 }
 
 /** Such as `2 nodes; 1 is protected`. @param free how many nodes are not protected from removal */
