@@ -1,0 +1,50 @@
+import type { Alternatives, Offer } from '../cluster-facts.ts';
+import { formatDecimal } from '../decimal.ts';
+import { NANO_EXPONENT, parseQuantity } from '../quantity.ts';
+import { byName, sortedRecord } from '../replicas/placement.ts';
+import type { Snapshot } from '../snapshot.ts';
+
+/** What rule group-limit reads of the alternatives, in normal form. Undefined if none of these pools is limited. */
+export function canonicalGroupLimits(
+  alternatives: Alternatives | undefined,
+  pools: readonly { name: string }[] = [],
+): Required<Pick<Alternatives, 'offers' | 'limits'>> | undefined {
+  const names = new Set(pools.map(({ name }) => name));
+  const limited = new Set(alternatives?.limits?.map(({ group }) => group));
+  const offers = (alternatives?.offers ?? [])
+    .filter(({ group, pool }) => group !== undefined && limited.has(group) && names.has(pool.name))
+    .map(
+      ({ group, capacity, pool: { name } }): Offer => ({
+        kind: 'standard',
+        // The option `openable` describes the nodes, so only the pool's name counts here.
+        pool: { name, count: 1, allocatable: {}, pricePerHour: '0' },
+        group,
+        capacity: amounts(capacity),
+      }),
+    )
+    .sort((a, b) => byName(a.pool.name, b.pool.name));
+  const used = new Set(offers.map(({ group }) => group));
+  const limits = (alternatives?.limits ?? [])
+    .filter(({ group }) => used.has(group))
+    .map(({ group, remaining }) => ({ group, remaining: amounts(remaining) }))
+    .sort((a, b) => byName(a.group, b.group));
+  return offers.length > 0 ? { offers, limits } : undefined;
+}
+
+/** A normal form whose only alternatives are the limits that these pools count against. */
+export function withGroupLimits(
+  { alternatives: _, ...canonical }: Snapshot,
+  given: Alternatives | undefined,
+  pools: readonly { name: string }[] | undefined,
+): Snapshot {
+  const alternatives = canonicalGroupLimits(given, pools);
+  return { ...canonical, ...(alternatives && { alternatives }) };
+}
+
+function amounts(resources: Offer['capacity'] = {}): Record<string, string> {
+  return sortedRecord(
+    Object.entries(resources).map(
+      ([name, amount]) => [name, formatDecimal(parseQuantity(amount) ?? 0n, NANO_EXPONENT)] as const,
+    ),
+  );
+}
