@@ -1,5 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { gunzipSync } from 'node:zlib';
+import pg from 'pg';
 import { expect, test } from 'vitest';
 import { freePort } from '../../scripts/dev-server.ts';
 import { lockFolder } from '../../server/database.ts';
@@ -12,12 +15,28 @@ const { restow } = harness();
 
 test.each(DATA_FOLDERS)('the data folder of %s, once copied, gives the same responses', async (_, folder) => {
   const [data, database] = [unpack(folder), await createDatabase()];
+  const migrations = () => {
+    const sqlite = new DatabaseSync(join(data, 'restow.sqlite'), { readOnly: true });
+    const names = sqlite.prepare('SELECT name FROM d1_migrations').all();
+    sqlite.close();
+    return names;
+  };
+  const before = migrations();
   const copied = await restow('copy-data', '--data', data, '--database', database);
   expect(copied).toMatchObject({ code: 0, err: expect.stringMatching(/^Copied \d+ rows/) });
-  const sqlite = new DatabaseSync(join(data, 'restow.sqlite'));
-  expect(sqlite.prepare("SELECT name FROM d1_migrations WHERE name >= '0008'").all()).toEqual([]);
-  sqlite.close();
+  expect(migrations()).toEqual(before);
   await expectReleasedAnswers(folder, { data: '', database });
+});
+
+test('the PostgreSQL database of 90777d15, with its queue, gives the same responses', async () => {
+  // The output of `pg_dump --inserts` after the server was killed. Never regenerate it.
+  const dump = gunzipSync(readFileSync('test/released/postgres-data-5/dump.sql.gz')).toString();
+  const database = await createDatabase();
+  const client = new pg.Client(database);
+  await client.connect();
+  // Lines that begin with a backslash are commands for psql.
+  await client.query(dump.replace(/^\\.*/gm, '')).finally(() => client.end());
+  await expectReleasedAnswers('postgres-data-5', { data: '', database });
 });
 
 test('a copy keeps the default retention, and needs a stopped server and an empty database', async () => {

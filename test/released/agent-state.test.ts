@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { agentConfig } from '../../client/agent/config.ts';
@@ -13,9 +14,10 @@ import { reportOf, reportText } from '../../client/execute/status/report.ts';
 import { metricsText } from '../../src/network/metrics-text.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
 import { MemoryKube } from '../client/memory-kube.ts';
-// What the agents of 8dbd2fcd and cc1f0621 had stored as a run began, and their charts' values. Never regenerate these files.
+// What the agents of 8dbd2fcd, cc1f0621 and 90777d15 had stored as a run began, and their charts' values. Never regenerate these files.
 import released from './agent-state.json' with { type: 'json' };
 import evicting from './agent-state-4.json' with { type: 'json' };
+import handingOver from './agent-state-5.json' with { type: 'json' };
 
 const cluster = ({ configMaps }: { configMaps: object } = released) =>
   new MemoryKube(
@@ -52,7 +54,19 @@ test('a released status and its back-offs are read', async () => {
   expect(status && statusText(status, status.at)).toMatch(/automatic/);
 });
 
-const STATES = [released, evicting];
+test('a released automatic run opens with the nodes that it is to hand over', async () => {
+  const kube = cluster(handingOver);
+  await (await Journal.read(kube))?.write({ stage: 'leave' });
+  const journal = (await Journal.read(kube)) as Journal;
+  const { commission, slot } = handingOver.configMaps['restow-run'];
+  const unpacked = (text: string) => JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString());
+  expect(journal.runSpec).toMatchObject(unpacked(commission));
+  expect(journal.underWay).toMatchObject(unpacked(slot));
+  expect(reportText(reportOf(journal, true, undefined), 0)).toMatch(/0 of \d moves? done/);
+  expect((await new Ledger(kube).history()).removals).toContainEqual(expect.objectContaining({ name: 'a' }));
+});
+
+const STATES = [released, evicting, handingOver];
 
 test.each(STATES)('released ledger %# keeps its order, cooldowns and bills', async (state) => {
   const ledger = new Ledger(cluster(state));

@@ -11,6 +11,7 @@ export const DATA_FOLDERS = [
   ['cbf18b4', 'serve-data'],
   ['8dbd2fcd', 'serve-data-3'],
   ['cc1f0621', 'serve-data-4'],
+  ['90777d15', 'serve-data-5'],
 ];
 
 const read = (folder: string, file: string) => readFileSync(join(import.meta.dirname, folder, file));
@@ -24,11 +25,10 @@ export function unpack(folder: string): string {
   return data;
 }
 
-/** Expects a server to give the release's responses, and to approve its open plan. */
+/** Expects a server to give the release's responses, to approve its open plan and to finish its open job. */
 export async function expectReleasedAnswers(folder: string, location: Location): Promise<void> {
-  const released: { at: string; key: string; responses: Record<string, object> } = JSON.parse(
-    read(folder, 'responses.json').toString(),
-  );
+  const released: { at: string; key: string; openJob?: string; responses: Record<string, object> } =
+    JSON.parse(read(folder, 'responses.json').toString());
   // Retention and the age of plans depend on the date.
   vi.useFakeTimers({ toFake: ['Date'], now: new Date(released.at) });
   const server = await startServer({
@@ -49,4 +49,8 @@ export async function expectReleasedAnswers(folder: string, location: Location):
   const open = Object.keys(released.responses).find((path) => path.includes('/boutique/plans/'));
   const approved = await fetch(`${server.url}${open}/approve`, { method: 'POST', headers, body: '{}' });
   expect(await approved.json()).toMatchObject({ state: 'approved' });
+  if (!released.openJob) return;
+  vi.setSystemTime(Date.parse(released.at) + 60_000);
+  const job = async () => (await fetch(`${server.url}/v1/jobs/${released.openJob}`, { headers })).json();
+  await expect.poll(job, { timeout: 100_000, interval: 250 }).toMatchObject({ state: 'succeeded' });
 }

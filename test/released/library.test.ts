@@ -50,3 +50,11 @@ test('the options and plan fields of version 0.2 work in the library', async () 
   expect(pending).not.toEqual([]);
   expect(check(snapshot, result).valid).toBe(true);
 });
+
+test('the options of version 0.3 work in the library, and a plan that it saved is checked and continued', async () => {
+  const saved = JSON.parse(readFileSync('test/released/plan-5.json', 'utf8'));
+  expect(check(hand, saved).valid).toBe(true);
+  expect((await plan(hand, { from: saved })).cost).toMatchObject(saved.cost);
+  const { steps, risks } = await report(hand, { steps: [], typesPerGroup: 1 }, { restarts: 'evictable' });
+  expect([steps.length, risks]).toEqual([1, expect.any(Array)]);
+});

@@ -15,7 +15,7 @@ import stored from './released-run.json' with { type: 'json' };
 import { APPS, assertExit, DEFAULT_PODS, type Driver, JOURNAL, type Scenario } from './scenario.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const RELEASES = ['191d912', 'cbf18b4', '8dbd2fcd', 'cc1f0621'];
+const RELEASES = ['191d912', 'cbf18b4', '8dbd2fcd', 'cc1f0621', '90777d15'];
 
 /** Names and uids of the objects in a scene, by a role that is the same in every cluster. */
 async function identitiesOf({ api }: Driver): Promise<Record<string, string>> {
