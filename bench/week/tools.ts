@@ -95,7 +95,10 @@ export async function startAgent(
   values: string,
 ): Promise<() => Promise<unknown>> {
   const { api } = cluster;
-  await installAsGuide(cluster, `--set-file agent.prices=${priceFile(cluster, types)} --set '${values}'`);
+  await installAsGuide(
+    cluster,
+    `--set agent.config.policy.restarts=evictable --set-file agent.prices=${priceFile(cluster, types)} --set '${values}'`,
+  );
   // The first report takes several searches, and is made before the clock starts.
   const stop = (isStopped: boolean) =>
     api.patch('/api/v1/namespaces/restow-system', {

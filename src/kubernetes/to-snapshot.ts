@@ -95,7 +95,10 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   for (const sign of [...(given.partial ?? []), ...signsOfPartialDump(dump, pods)])
     warnings.add('partial-dump', sign);
   const { emptyDirs } = given;
-  const unpin = [...(given.unpin ?? []), ...(emptyDirs === 'move' ? ['empty-dir' as const] : [])];
+  const unpin = [
+    ...(given.unpin ?? []),
+    ...(emptyDirs === 'move' ? (['empty-dir', 'only-copy'] as const) : []),
+  ];
   const following = new Owners(dump, pods, warnings, addOns);
   const owners = new Map(pods.map((pod) => [pod, following.of(pod)]));
   const isReplica = (pod: ClusterPod): boolean =>

@@ -1,6 +1,6 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
-import { CORDONED, DO_NOT_DISRUPT, SCALE_DOWN_DISABLED } from '../pins/annotations.ts';
+import { CORDONED, DO_NOT_DISRUPT, SCALE_DOWN_DISABLED, SHIELDED } from '../pins/annotations.ts';
 import { isStaticPod } from '../pods/daemons.ts';
 
 const ROLE = /^(control-?plane|master|etcd|api-server|arbiter|controller\+worker)$/;
@@ -70,14 +70,33 @@ function isPrepaid(labels: JsonRecord): boolean {
 }
 
 export function isAnnotatedToStay(node: Node): boolean {
-  const annotations = recordAt(node, 'metadata', 'annotations');
-  if (isHandledByRun(node)) return false;
+  const annotations = annotationsOfOthers(node);
   // GKE resizes a multi-host TPU slice or a queued provisioning request only as a whole.
   const labels = recordAt(node, 'metadata', 'labels');
   if (labels['cloud.google.com/gke-queued'] === 'true' || isMultiHostSlice(node)) return true;
   return [...DO_NOT_DISRUPT, 'karpenter.sh/do-not-consolidate', SCALE_DOWN_DISABLED].some(
     (key) => annotations[key] === 'true',
   );
+}
+
+/** A node's annotations, with the values that the autoscalers' two had before a run set them. */
+export function annotationsOfOthers(node: Node): JsonRecord {
+  const annotations = recordAt(node, 'metadata', 'annotations');
+  if (!isHandledByRun(node)) return annotations;
+  const before = recordAt(shieldMarker(node), 'before');
+  const earlier = [DO_NOT_DISRUPT[0], SCALE_DOWN_DISABLED]
+    .filter((key) => annotations[key] === 'true')
+    .map((key) => [key, before[key]]);
+  return { ...annotations, ...Object.fromEntries(earlier) };
+}
+
+/** The content of a shield's marker. Empty if the marker is absent or damaged. */
+export function shieldMarker(node: Node): JsonRecord {
+  try {
+    return recordAt(JSON.parse(`${recordAt(node, 'metadata', 'annotations')[SHIELDED] ?? '{}'}`));
+  } catch {
+    return {};
+  }
 }
 
 /** A run marks the nodes that it works on, and sets the autoscalers' annotations on them itself. */

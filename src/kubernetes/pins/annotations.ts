@@ -40,6 +40,8 @@ export const SURGE = 'restow.dev/surge';
 export const MOVE = 'restow.dev/move';
 /** On a node: the run that cordoned it. */
 export const CORDONED = 'restow.dev/cordoned-by';
+/** On a node: the run that keeps autoscalers from it, and the earlier values of their annotations, as JSON. */
+export const SHIELDED = 'restow.dev/shielded-by';
 /** On a node: when the state in its label `restow.dev/emptied` ends. */
 export const UNTIL = 'restow.dev/until';
 const OF_RUNS: ReadonlySet<string> = new Set([SURGE, MOVE, CORDONED, UNTIL]);

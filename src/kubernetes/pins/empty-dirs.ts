@@ -6,20 +6,27 @@ import type { Owner } from '../workloads/owners.ts';
 export const EMPTY_DIR_POLICIES = ['by-owner', 'move', 'stay'] as const;
 export type EmptyDirPolicy = (typeof EMPTY_DIR_POLICIES)[number];
 
+const DATA = /(^|-)((pg)?data(dir|base|store)?|storage|db)\d*(-|$)/;
+/** Volumes such as `tmp-data` and `istio-data` are filled again when the pod starts. */
+const SCRATCH = /(^|-)(te?mp|cache|scratch|istio)(-|$)/;
+
 /** Whether a pod's emptyDir volumes pin it. By default, only a StatefulSet is assumed to need their data. */
-export function keepsEmptyDirs(
-  { emptyDirs, emptyDirNames }: ClusterPod,
-  { kind, template }: Owner,
-  policy: EmptyDirPolicy = 'by-owner',
-): boolean {
-  if (emptyDirs === 0) return false;
+export function keepsEmptyDirs(pod: ClusterPod, owner: Owner, policy: EmptyDirPolicy = 'by-owner'): boolean {
+  if (pod.emptyDirs === 0) return false;
   if (policy !== 'by-owner') return policy === 'stay';
-  if (kind !== 'StatefulSet') return false;
-  // Volumes that the template lacks were injected with a sidecar, and hold none of the application's data.
-  return (
-    !template?.isGiven ||
-    readVolumes(template.at('spec')).some(
-      (volume) => volume.kind === 'empty-dir' && (emptyDirNames?.includes(volume.name) ?? true),
-    )
+  return owner.kind === 'StatefulSet' && (!owner.template?.isGiven || ownEmptyDirs(pod, owner).length > 0);
+}
+
+/** Whether an only replica keeps its data in an emptyDir. A StatefulSet's pod has the pin `empty-dir` instead. */
+export function holdsOnlyCopy(pod: ClusterPod, owner: Owner): boolean {
+  if (pod.emptyDirs === 0 || owner.kind === 'StatefulSet' || owner.scale?.replicas !== 1) return false;
+  return ownEmptyDirs(pod, owner).some((name) => DATA.test(name) && !SCRATCH.test(name));
+}
+
+/** Volumes that the template lacks were injected with a sidecar, and hold none of the application's data. */
+function ownEmptyDirs({ emptyDirNames }: ClusterPod, { template }: Owner): readonly string[] {
+  if (!template?.isGiven) return emptyDirNames ?? [];
+  return readVolumes(template.at('spec')).flatMap((volume) =>
+    volume.kind === 'empty-dir' && (emptyDirNames?.includes(volume.name) ?? true) ? volume.name : [],
   );
 }

@@ -23,7 +23,7 @@ import type { RulesBetweenPods } from '../scheduling/pod-rules.ts';
 import { nodesOfLocalVolumes, type PersistentVolumes } from '../volumes/persistent-volumes.ts';
 import type { Warnings } from '../warnings.ts';
 import type { Owner } from '../workloads/owners.ts';
-import { type EmptyDirPolicy, keepsEmptyDirs } from './empty-dirs.ts';
+import { type EmptyDirPolicy, holdsOnlyCopy, keepsEmptyDirs } from './empty-dirs.ts';
 import { withEvictable } from './evictable.ts';
 import { HostPaths } from './host-paths.ts';
 import { isPolicy, type Reason, type ReasonCode } from './reasons.ts';
@@ -91,6 +91,7 @@ export function judge(
       sharesGpu(pod, node) && { code: 'shared-gpu' },
       owner.isDaemon && { code: 'daemon-kept' },
       keepsEmptyDirs(pod, owner, cluster.emptyDirs) && { code: 'empty-dir' },
+      holdsOnlyCopy(pod, owner) && { code: 'only-copy' },
       (node.isKept || bound.has(node.name)) && {
         code: 'node-kept',
         object: `Node ${node.name}`,
@@ -164,7 +165,7 @@ function replacementOf(
 
 /** An annotation or a disruption budget shows that the pod's owner expects evictions. */
 function consentOf({ isSafeToEvict }: ClusterPod, hasBudget: boolean): PolicyPin[] {
-  if (isSafeToEvict) return ['job', 'owner-operated', 'owner-unknown'];
+  if (isSafeToEvict) return ['controls-pods', 'job', 'owner-operated', 'owner-unknown'];
   return hasBudget ? ['owner-operated'] : [];
 }
 

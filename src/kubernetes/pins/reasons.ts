@@ -83,6 +83,15 @@ const REASONS = {
     about: 'It has a disk-backed emptyDir, whose data a move would lose.',
     remedy: 'annotate the pods safe-to-evict',
   },
+  'only-copy': {
+    about: 'It is an only replica with an emptyDir named like data or storage, which a move would erase.',
+    remedy: 'keep the data on a claim, or annotate the pod safe-to-evict',
+  },
+  'controls-pods': {
+    about:
+      "Its Deployment directly controls other pods, as Flink's JobManager does. A move would restart their work.",
+    remedy: 'move it through its operator, or annotate the pod safe-to-evict',
+  },
   'volume-unknown': {
     about: 'One of its claims or volumes is unbound, or missing from the dump.',
     remedy: 'add claims and volumes to the dump',

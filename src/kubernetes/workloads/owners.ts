@@ -10,7 +10,7 @@ import {
   hasUnknownStatefulSetFields,
 } from '../input/known-objects.ts';
 import type { Unvalidated } from '../input/unvalidated.ts';
-import { MOVABLE, spotSaid } from '../pins/annotations.ts';
+import { MOVABLE, MOVE, spotSaid } from '../pins/annotations.ts';
 import type { Reason, ReasonCode } from '../pins/reasons.ts';
 import { isDaemonPod } from '../pods/daemons.ts';
 import { type ClusterPod, type Controller, controllersOf } from '../pods/pod.ts';
@@ -44,12 +44,17 @@ export class Owners {
   readonly #failed = new Set<string>();
   /** Owners by kind and key, and the ReplicaSets of each that have pods. */
   readonly #active = new Map<string, Set<string>>();
+  /** The Deployments that control a pod without a ReplicaSet between them, by key. */
+  readonly #controlling = new Set<string>();
 
   constructor(dump: Dump, pods: readonly ClusterPod[], warnings: Warnings, addOns?: AddOns) {
     this.#dump = dump;
     this.#addOns = addOns;
     this.#warnings = warnings;
-    for (const { namespace, controllers, isTerminating } of pods) {
+    for (const { namespace, controllers, isTerminating, object } of pods) {
+      for (const { apiVersion, kind, name } of controllers)
+        if (kindNamed(apiVersion, kind) === 'Deployment' && !isCopy(object))
+          this.#controlling.add(`${namespace}/${name}`);
       const set = controllers.length === 1 ? this.#replicaSet(controllers[0], namespace) : undefined;
       const [above] = set ? controllersOf(metaOf(set).at('ownerReferences')) : [];
       if (set === undefined || above === undefined || isTerminating) continue;
@@ -159,6 +164,7 @@ export class Owners {
     const reasons = [
       ...optOut(meta),
       ...ifSo(hasUnknownDeploymentFields(spec, this.#warnings), 'unknown-field'),
+      ...ifSo(this.#controlling.has(deployment.key), 'controls-pods'),
       ...(isSettled ? [] : [this.#rolloutReason(deployment)]),
     ];
     return {
@@ -239,6 +245,11 @@ function ofStatefulSet(set: Known<StatefulSet>, warnings: Warnings): Owner {
     scale: { key: `StatefulSet ${set.key}`, replicas },
     template: spec.at('template'),
   };
+}
+
+/** A Deployment stands in as the controller of a run's copy, until its ReplicaSet adopts that. */
+function isCopy(pod: Known<Pod>): boolean {
+  return metaOf(pod).at('annotations').texts().has(MOVE);
 }
 
 function ifSo(holds: boolean, code: ReasonCode): Reason[] {

@@ -3,6 +3,7 @@ import { LIMITS } from '../limits.ts';
 
 /** Reasons for pinning a pod that are policy, so a user may override them. */
 export const POLICY_PINS = [
+  'controls-pods',
   'do-not-disrupt',
   'empty-dir',
   'job',
@@ -11,6 +12,7 @@ export const POLICY_PINS = [
   'node-kept',
   'not-ready',
   'not-safe-to-evict',
+  'only-copy',
   'opted-out',
   'other-scheduler',
   'owner-operated',

@@ -53,8 +53,14 @@ export function subjectsOf({ workloads, nodes }: Blocker): string[] {
   return workloads.length > 0 ? workloads : nodes;
 }
 
-/** `apply` cannot move these pods, or the pin is often a fact, so no flag is suggested. */
-const NOT_SUGGESTED: readonly string[] = ['job', 'owner-unknown', 'volume-other'];
+/** `apply` cannot move these pods, a move would do harm, or the pin is often a fact, so no flag is suggested. */
+const NOT_SUGGESTED: readonly string[] = [
+  'controls-pods',
+  'job',
+  'only-copy',
+  'owner-unknown',
+  'volume-other',
+];
 
 interface Hold {
   readonly cause: string;

@@ -54,7 +54,7 @@ export function testStateful(cases: Cases): Promise<void> {
           await api.patch(`/api/v1/nodes/${name}`, {
             metadata: { finalizers: ['karpenter.sh/termination'] },
           });
-        await installAsGuide(cluster, `--set ${SETTINGS.join()}`);
+        await installAsGuide(cluster, `--set agent.config.policy.restarts=evictable,${SETTINGS.join()}`);
         const stopRecording = await record(api);
         const { account } = await runContainer(cluster, 'restow-agent');
         await until(

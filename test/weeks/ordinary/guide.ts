@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The policy that the agent guide's command for automatic mode sets beside an autoscaler. */
+/** The policy that the agent guide's command for automatic mode sets beside an autoscaler, with its consent to restarts. */
 export function guidedPolicy(
   autoscaler: 'karpenter' | 'cluster-autoscaler',
 ): Record<string, string | number> {
@@ -9,7 +9,7 @@ export function guidedPolicy(
   const command = /## Automatic mode.*?```sh\n(.*?)```/s.exec(guide)?.[1] ?? '';
   const own = autoscaler === 'karpenter' ? command : command.replace(/karpenter\.enabled.*/s, '');
   return Object.fromEntries(
-    Array.from(own.matchAll(/policy\.(\w+)=([^,\s]+)/g), ([, key, value]) => [
+    Array.from(`${own} policy.restarts=evictable`.matchAll(/policy\.(\w+)=([^,\s]+)/g), ([, key, value]) => [
       key,
       /^\d+$/.test(value) ? Number(value) : value,
     ]),
