@@ -56,11 +56,6 @@ export async function readClusterFiles(
   return { objects };
 }
 
-/** Whether a warning says only that a broken file was skipped. That of KRR's output has advice, and does not match. */
-export function isSkippedFile({ code, message }: { code: string; message: string }): boolean {
-  return code === 'input' && message.includes(' was skipped (');
-}
-
 /** Bundles hold all sorts of files. A broken one is an error only if it has objects that planning needs. */
 async function readMember(objects: ObjectSet, { name, bytes }: InputFile): Promise<void> {
   const [head, all] = await peek(bytes, 4096);
@@ -73,9 +68,10 @@ async function readMember(objects: ObjectSet, { name, bytes }: InputFile): Promi
     const skipped = `${name} was skipped (${error.message})`;
     if (KRR_BANNER.test(start)) objects.notices.add(`${name} was skipped: ${error.message}`);
     // Without any kind in sight, the file may hold needed objects after all.
-    else if (/\bmetadata"?:/.test(start))
-      (/\bkind"?:/.test(start.replace(/kind"?: *"?List/, '')) ? objects.notices : objects.partial).add(
-        skipped,
-      );
+    else if (/\bmetadata"?:/.test(start)) {
+      if (/\bkind"?:/.test(start.replace(/kind"?: *"?List/, '')))
+        objects.notices.add({ cause: 'skipped-file', message: skipped });
+      else objects.partial.add(skipped);
+    }
   }
 }

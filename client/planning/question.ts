@@ -67,5 +67,6 @@ export function sayWarnings(
   isBrief = false,
 ): void {
   if (isBrief) for (const text of condensed(warnings)) warner(terminal)(text);
-  else for (const { message } of warnings) terminal.say(`Warning: ${message}`);
+  else
+    for (const message of condensed(warnings, Number.POSITIVE_INFINITY)) terminal.say(`Warning: ${message}`);
 }

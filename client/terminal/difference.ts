@@ -43,18 +43,8 @@ export function difference(
     emptied.length === 0 ? 'Empties no nodes' : `Empties: ${emptied.join(', ')}`,
     `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, ${perMonth(saved)} ${currency} per month`,
     ...condensed(cautions).map((text) => `Caution: ${text}`),
-    ...condensed(byMeaning(ofMoved(warnings, { placement, slots: remaining }))).map(
-      (text) => `Warning: ${text}`,
-    ),
+    ...condensed(ofMoved(warnings, { placement, slots: remaining })).map((text) => `Warning: ${text}`),
   ].join('\n')}\n`;
-}
-
-/** A plan gives all warnings of the conversion one code. Their sentences tell them apart. */
-function byMeaning(warnings: readonly Caution[]): Caution[] {
-  return warnings.map((each) => {
-    const [, subject = each.subject, meaning = each.message] = /^(.*?): (.*)/s.exec(each.message) ?? [];
-    return each.code === 'conversion' ? { ...each, subject, code: meaning } : each;
-  });
 }
 
 export function disruptionOf(slots: readonly Slot[], options: RestartOptions = {}): string {

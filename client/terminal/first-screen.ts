@@ -1,9 +1,10 @@
 /** A report on one screen: the bill and the saving, what the plan does and risks, and what else is possible. */
+
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
 import { blockerText, causeText, subjectsOf } from '../../src/planning/report/blockers.ts';
-import type { Effects, Report, Step } from '../../src/planning/report/format.ts';
+import type { Effects, Report, Risk, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
@@ -19,7 +20,6 @@ import {
   sentence,
   someOf,
 } from '../../src/planning/report/wording.ts';
-import { isSkippedFile } from '../input/cluster-files.ts';
 import { labelled, withValues } from './layout.ts';
 
 export const SCREEN_LINES = 24;
@@ -74,6 +74,7 @@ export function screenTop(report: Report, width: number, room = SCREEN_LINES): S
     ...(action ? indented(action) : []),
   ];
   const others = facts.filter(Boolean).flatMap(indented);
+  const isSkippedFile = ({ cause }: Risk): boolean => cause === 'skipped-file';
   const skipped = risks.filter(isSkippedFile).length;
   const count = { source: 'input', message: `Skipped ${counted(skipped, 'unreadable files')}: -o wide` };
   const shown = [...risks.filter((risk) => !isSkippedFile(risk)), ...(skipped > 0 ? [count] : [])];

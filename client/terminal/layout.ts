@@ -1,6 +1,6 @@
 import { wrapAnsi } from 'fast-wrap-ansi';
 import type { ReportWarning } from '../../src/planning/report/format.ts';
-import { sameWarnings } from '../../src/planning/report/wording.ts';
+import { joinedWarnings } from '../../src/planning/report/warning-text.ts';
 import type { Terminal } from './terminal.ts';
 
 const LABEL_WIDTH = 10;
@@ -17,9 +17,9 @@ export function labelled(label: string, text: string, width: number, indent = LA
   );
 }
 
-/** One message for all warnings that differ only in their subject. */
-export function condensed(warnings: readonly ReportWarning[]): string[] {
-  return sameWarnings(warnings, 70).map(({ message }) => message);
+/** One message for all warnings of a cause. */
+export function condensed(warnings: readonly ReportWarning[], characters = 70): string[] {
+  return joinedWarnings(warnings, characters).map(({ message }) => message);
 }
 
 /** Joins each flag with its value, so that no line ends between them. */

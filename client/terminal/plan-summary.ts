@@ -2,14 +2,12 @@
 
 import { isItemized } from '../../src/model/bill/statement.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
 import { blockerText, subjectsOf } from '../../src/planning/report/blockers.ts';
+import { notesOf, riskEntries } from '../../src/planning/report/findings.ts';
 import type { GroupChange, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
-import { LEFT_TO_KARPENTER } from '../../src/planning/report/left-to-karpenter.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { reserveCostText, resilienceText } from '../../src/planning/report/resilience.ts';
-import { isSetback } from '../../src/planning/report/risks.ts';
 import { gpuText, roomOfferText } from '../../src/planning/report/room.ts';
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
@@ -18,7 +16,6 @@ import {
   disruption,
   groupChangeText,
   groupTitle,
-  isLikelyMistake,
   percent,
   requestChangeText,
   requestedText,
@@ -28,7 +25,7 @@ import {
   status,
   utilizationColumns,
 } from '../../src/planning/report/wording.ts';
-import { isProtectionWarning } from '../../src/planning/unprotected.ts';
+import type { ScreenLine } from './first-screen.ts';
 import { labelled } from './layout.ts';
 import { costLine, planDetails } from './plan-table.ts';
 import { textTable } from './text-table.ts';
@@ -54,13 +51,6 @@ export function planSummary(report: Report, width: number): string {
   const unpriced = nodes.filter(({ pricePerHour }) => pricePerHour === undefined).map(({ name }) => name);
   const controlPlane = nodes.filter(({ isControlPlane }) => isControlPlane).length;
   const requested = requestedText(report);
-  // The other risks and warnings have lines of their own, or go to standard error.
-  const cautions = [
-    ...(report.risks ?? []).filter(({ code }) => ['empty-dir', 'downtime', 'arm', 'spot'].includes(code)),
-    ...report.warnings.filter(
-      (each) => isProtectionWarning(each) || isSetback(each) || each.code === LEFT_TO_KARPENTER,
-    ),
-  ];
   const head = render(
     [
       [
@@ -76,9 +66,7 @@ export function planSummary(report: Report, width: number): string {
       ['Groups', groupChangesText(report.groupChanges)],
       ['Moves', plan.slots.length > 0 && disruption(plan)],
       ['GPUs', gpuText(cluster)],
-      ...cautions.map(({ message }): Line => ['Caution', message]),
       ['Room', !plan.options.makeRoom && resilienceText(report.resilience, ALL)],
-      ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
       ['Status', status(plan)],
       ...details(plan),
       [
@@ -89,10 +77,24 @@ export function planSummary(report: Report, width: number): string {
     ],
     width,
   );
-  // Those about the input go to standard error.
-  const warnings = plan.warnings.filter((each) => each.code !== 'conversion' && !isLikelyMistake(each));
-  const rest = planDetails({ ...plan, warnings });
+  const rest = planDetails({ ...plan, warnings: [] });
   return [`${labelled('', headline, width, 0)}\n`, head, groupTable(report), rest].join('\n');
+}
+
+/** The summary has lines of its own for these. */
+const IN_SUMMARY = ['no-price', 'broken-rule', 'unmet'];
+
+/** One entry for each cause, the worst first. Those about the input belong on standard error. */
+export function riskLines(report: Report, width: number): ScreenLine[] {
+  const ofInput = (text: string): ScreenLine => ({ text: `Warning: ${text}`, isOfInput: true });
+  return [
+    ...riskEntries(report)
+      .filter(({ code }) => !IN_SUMMARY.includes(code))
+      .map(({ source, detail }) =>
+        source === 'plan' ? { text: labelled('Caution', detail, width) } : ofInput(detail),
+      ),
+    ...notesOf(report).map(ofInput),
+  ];
 }
 
 function groupChangesText(changes: readonly GroupChange[] = []): string {

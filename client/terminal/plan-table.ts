@@ -3,6 +3,7 @@ import { money } from '../../src/model/decimal.ts';
 import type { Move, Plan, Unreached } from '../../src/model/plan.ts';
 import { savedPercent } from '../../src/model/score.ts';
 import { counted } from '../../src/model/values/counted.ts';
+import { joinedWarnings } from '../../src/planning/report/warning-text.ts';
 import { details, hourly, pendingLines, percent } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
 
@@ -38,7 +39,7 @@ function remarks(plan: Plan, most: number): string[][] {
     listed('Unmet demands', plan.unmet ?? []),
     listed('Moves that could not be scheduled', (plan.unreached ?? []).map(withRule)),
     listed('Rules already broken', plan.inherited),
-    listed('Warnings', plan.warnings),
+    listed('Warnings', joinedWarnings(plan.warnings, 70)),
   ];
   const cut = (lines: string[]): string[] =>
     lines.length > most + 1

@@ -1,3 +1,4 @@
+import { withoutCauses } from '../model/canonical/causes.ts';
 import { canonicalSnapshot, snapshotDigest } from '../model/canonical.ts';
 import { checkPlan } from '../model/check/index.ts';
 import { formatMoney, money } from '../model/decimal.ts';
@@ -10,7 +11,7 @@ import { ruleDifferences } from './rules.ts';
 
 /** Compares two snapshots in normal form, so that spelling makes no difference. */
 export async function compareSnapshots(first: Snapshot, second: Snapshot): Promise<SnapshotComparison> {
-  const [a, b] = [canonicalSnapshot(first), canonicalSnapshot(second)];
+  const [a, b] = [first, second].map((each) => canonicalSnapshot(withoutCauses(each)));
   const [one, other] = [await sideOf(a), await sideOf(b)];
   const price = money(other.side.pricePerHour) - money(one.side.pricePerHour);
   const counts = Object.fromEntries(

@@ -92,8 +92,9 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
     underKarpenter(read, addOns, { now, mayUnfreeze }, warnings).map((node) => [node.name, node]),
   );
   const pods = dump.all('Pod').flatMap((object) => readPod(object, warnings, now) ?? []);
-  for (const sign of [...(given.partial ?? []), ...signsOfPartialDump(dump, pods)])
-    warnings.add('partial-dump', sign);
+  for (const sign of given.partial ?? []) warnings.add('partial-dump', sign);
+  for (const { subject, cause } of signsOfPartialDump(dump, pods))
+    warnings.add('partial-dump', subject, undefined, cause);
   const { emptyDirs } = given;
   const unpin = [
     ...(given.unpin ?? []),

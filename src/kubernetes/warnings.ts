@@ -36,12 +36,10 @@ const MEANING = {
   'overhead-too-large': 'Daemon and terminating pods request more than the node has.',
   'owner-cycle': 'Its ownerReferences form a cycle.',
   'partial-dump': `The dump looks partial. Export the whole cluster before you remove any node: ${DUMP_COMMAND}`,
-  'pending-elsewhere':
-    'Pods wait for another scheduler, so no room is kept or made for them. Count them with --unpin other-scheduler.',
+  'pending-elsewhere': 'Pods wait for another scheduler, so no room is kept or made for them.',
   'pool-budget':
     'At the time of the dump, a scheduled budget of this NodePool allows no disruption. Apply the plan outside that window.',
-  'pool-frozen':
-    'This NodePool has a disruption budget of 0, so its nodes and their pods stay. Override that with --unpin node-kept.',
+  'pool-frozen': 'This NodePool has a disruption budget of 0, so its nodes and their pods stay.',
   'price-ambiguous': 'The prices conflict, so the price is treated as unknown.',
   'price-estimated': 'No price was given, so it is estimated.',
   'price-zero': 'The price is 0, so these nodes count as free. If it is only unknown, leave it blank.',
@@ -67,12 +65,33 @@ const MEANING = {
 export type SnapshotWarningCode = keyof typeof MEANING;
 export const SNAPSHOT_WARNING_CODES = Object.keys(MEANING).sort(byName) as SnapshotWarningCode[];
 
+/** Advice that follows a meaning, and the pin that it lifts. */
+export const UNPIN_ADVICE: ReadonlyMap<string, readonly [advice: string, pin: string]> = new Map([
+  ['pending-elsewhere', ['Count them with', 'other-scheduler']],
+  ['pool-frozen', ['Override that with', 'node-kept']],
+]);
+
+/** @param unpin names the setting that lifts a pin */
+export function meaningOf(
+  code: SnapshotWarningCode,
+  unpin = (pin: string): string => `--unpin ${pin}`,
+): string {
+  const [advice, pin] = UNPIN_ADVICE.get(code) ?? [];
+  return pin ? `${MEANING[code]} ${advice} ${unpin(pin)}.` : MEANING[code];
+}
+
 export interface SnapshotWarning {
   code: SnapshotWarningCode;
   /** The object that the warning is about. */
   subject: string;
   /** How many objects it concerns, the subject itself when it names no other. */
   count: number;
+  /** The exact cause, where `code` stands for several. */
+  cause?: string;
+  /** The first few of those objects. */
+  objects?: string[];
+  /** At the end of a long list: how many subjects this warning stands for. */
+  omitted?: number;
   message: string;
 }
 
@@ -85,15 +104,21 @@ export function hasUnnamed(warnings: readonly { code: string }[], code: Snapshot
   return warnings.filter((each) => each.code === code).length > MAX_SUBJECTS;
 }
 
+interface Group {
+  named: string[];
+  count: number;
+  cause: string | undefined;
+}
+
 /** Collects warnings, grouped by code and subject. */
 export class Warnings {
-  readonly #groups = new Map<SnapshotWarningCode, Map<string, { named: string[]; count: number }>>();
+  readonly #groups = new Map<SnapshotWarningCode, Map<string, Group>>();
 
   /** @param object the affected object, if the subject is shared by several */
-  add(code: SnapshotWarningCode, subject: string, object?: string): void {
-    const subjects = this.#groups.get(code) ?? new Map<string, { named: string[]; count: number }>();
+  add(code: SnapshotWarningCode, subject: string, object?: string, cause?: string): void {
+    const subjects = this.#groups.get(code) ?? new Map<string, Group>();
     this.#groups.set(code, subjects);
-    const group = subjects.get(subject) ?? { named: [], count: 0 };
+    const group = subjects.get(subject) ?? { named: [], count: 0, cause };
     subjects.set(subject, group);
     group.count++;
     if (object !== undefined && group.named.length < NAMED) group.named.push(object);
@@ -105,17 +130,24 @@ export class Warnings {
       .sort((a, b) => byName(a[0], b[0]))
       .flatMap(([code, subjects]) => {
         const all = [...subjects].sort((a, b) => byName(a[0], b[0]));
-        const listed = all.slice(0, MAX_SUBJECTS).map(([subject, { named, count }]) => {
+        const listed = all.slice(0, MAX_SUBJECTS).map(([subject, { named, count, cause }]) => {
           const rest = count - named.length;
           const more = named.length > 0 && rest > 0 ? ` and ${rest} more` : '';
           const where = named.length > 0 ? ` (${named.join(', ')}${more})` : '';
-          return { code, subject, count, message: `${subject}${where}: ${MEANING[code]}` };
+          return {
+            code,
+            subject,
+            count,
+            ...(cause && { cause }),
+            ...(named.length > 0 && { objects: named }),
+            message: `${subject}${where}: ${meaningOf(code)}`,
+          };
         });
         const left = all.slice(MAX_SUBJECTS);
         if (left.length === 0) return listed;
         const count = left.reduce((sum, [, group]) => sum + group.count, 0);
-        const message = `${left.length} more with the same warning: ${MEANING[code]}`;
-        return [...listed, { code, subject: `${left.length} more`, count, message }];
+        const message = `${left.length} more with the same warning: ${meaningOf(code)}`;
+        return [...listed, { code, subject: `${left.length} more`, count, omitted: left.length, message }];
       });
   }
 }

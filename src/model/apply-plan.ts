@@ -1,5 +1,5 @@
 import type { Move, PlanClaim } from './plan.ts';
-import { replicasOf } from './replicas/replicas.ts';
+import { reasonFields, replicasOf } from './replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from './snapshot.ts';
 
 type Slots = Pick<PlanClaim, 'slots'>;
@@ -35,11 +35,11 @@ function carriedOut(workload: Workload, moves: readonly Move[]): Workload['repli
   // Replicas omit what their workload states. A moved replica gets the workload's requests, but keeps its observed
   // peak.
   return replicas.map(
-    ({ name, movable, movableReason, variant: { requests, peak, volumes, device } = {} }) => ({
+    ({ name, movable, movableReason, pins, variant: { requests, peak, volumes, device } = {} }) => ({
       name,
       node: nodes.get(name) as string,
       ...(!movable && workload.movable !== false && { movable }),
-      ...(movableReason !== undefined && movableReason !== workload.movableReason && { movableReason }),
+      ...(movableReason !== workload.movableReason && reasonFields({ movableReason, pins })),
       ...(requests && !moved.has(name) && { requests }),
       ...(device !== undefined && !moved.has(name) && { device }),
       ...(peak && { peak }),

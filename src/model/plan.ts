@@ -10,6 +10,7 @@ import { CurvePoint, Move, PeakUse, Slot } from './plan/slots.ts';
 import { Amount } from './values/amounts.ts';
 import { RULES, Violation } from './violation.ts';
 import { Assumptions } from './warnings/assumptions.ts';
+import { WARNING_FACTS } from './warnings/causes.ts';
 
 /**
  * The public output format. A plan is data: it can be checked, previewed, applied to a snapshot
@@ -49,7 +50,7 @@ export const WARNING_CODES = [
   'uncertain-coverage',
 ] as const;
 export const Warning = z
-  .strictObject({ code: z.enum(WARNING_CODES), subject: z.string(), message: z.string() })
+  .strictObject({ code: z.enum(WARNING_CODES), subject: z.string(), ...WARNING_FACTS, message: z.string() })
   .meta({ id: 'Warning' });
 export type Warning = z.infer<typeof Warning>;
 

@@ -15,6 +15,7 @@ import { Microseconds, Money, Quantity } from './values/amounts.ts';
 import { Devices, MAX_DEVICES } from './values/devices.ts';
 import { LocationName, NodeName, PlainName, ResourceName, WorkloadRef } from './values/names.ts';
 import { Assumptions, ConversionWarnings } from './warnings/assumptions.ts';
+import { Pins } from './warnings/causes.ts';
 
 /**
  * The public input format: one deployment at one instant. Names only, no indices. Unknown fields are
@@ -111,6 +112,7 @@ export const PlacedReplica = z
     name: PlainName.optional(),
     movable: z.boolean().optional().describe('If false, this replica is pinned. Default true.'),
     movableReason: MovableReason.optional(),
+    pins: Pins.optional(),
     requests: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
@@ -169,6 +171,7 @@ export const Workload = z
     peak: ObservedPeak.optional().describe('Observed peak usage per replica. Default: the requests.'),
     movable: z.boolean().optional().describe('Whether a plan may move its replicas. Default true.'),
     movableReason: MovableReason.optional(),
+    pins: Pins.optional(),
     rescheduled: z
       .boolean()
       .optional()

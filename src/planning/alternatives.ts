@@ -2,6 +2,7 @@
  * The alternatives that the steps of a report may try. Conversion stores them in the snapshot, because a
  * server never keeps the dump.
  */
+
 import { ReadError } from '../input/read-error.ts';
 import { buildCatalog } from '../kubernetes/groups/catalog.ts';
 import type { Offer as CatalogOffer } from '../kubernetes/groups/limits.ts';
@@ -14,6 +15,7 @@ import { formatDecimal } from '../model/decimal.ts';
 import { NANO_EXPONENT } from '../model/quantity.ts';
 import { countReplicas } from '../model/replicas/placement.ts';
 import { DEFAULT_CURRENCY, type Snapshot, workloadKey } from '../model/snapshot.ts';
+import type { OfferNote } from '../model/warnings/causes.ts';
 import type { ObjectIndex } from './object-index.ts';
 import { withoutPins } from './solve-request.ts';
 
@@ -26,7 +28,7 @@ export interface CatalogSettings extends Pick<Given, 'prices' | 'currency'> {
   deferOffers?: ((build: () => Offers) => void) | undefined;
 }
 
-export type Offers = Pick<Alternatives, 'offers' | 'limits' | 'notes'>;
+export type Offers = Pick<Alternatives, 'offers' | 'limits' | 'notes' | 'offerNotes'>;
 
 const MAX_NOTES = 100;
 
@@ -56,7 +58,7 @@ export function alternativesOf(
       return offersOf(withoutPins(cluster.snapshot, restartable), objects, settings);
     } catch (error) {
       if (!(error instanceof ReadError) || settings.catalog) throw error;
-      return { offers: [], notes: [error.message.slice(0, 2_000)] };
+      return { offers: [], ...noteFields([{ code: 'catalog', message: error.message }]) };
     }
   };
   settings.deferOffers?.(build);
@@ -79,15 +81,14 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
     prices: settings.prices,
     bySite: new Map(),
   };
-  const notes: string[] = [];
+  const notes = new Map<string, OfferNote>();
   const special = Object.fromEntries((settings.offer ?? []).map((kind) => [kind, true]));
   const found = OFFER_KINDS.map((kind): [OfferKind, readonly CatalogOffer[]] => {
     const request = { ...special, spot: kind !== 'standard', arm: kind === 'arm' };
     // The wider requests repeat the first one's exclusions with other counts.
-    const note = (text: string): unknown =>
-      (kind === 'standard' || offerKindOfNote(text)) &&
-      !notes.includes(text) &&
-      notes.push(text.slice(0, 2_000));
+    const note = (message: string, code = 'catalog', subject?: string): unknown =>
+      (kind === 'standard' || KIND_OF_NOTE.has(code)) &&
+      notes.set(message, { code, ...(subject && { subject }), message });
     return [kind, buildCatalog(rows, source, note, request).offers];
   });
   const offers = new Map<string, Offer>();
@@ -106,14 +107,22 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
   return {
     offers: [...offers.values()],
     ...(limits.size > 0 && { limits: Array.from(limits, ([group, remaining]) => ({ group, remaining })) }),
-    ...(notes.length > 0 && { notes: notes.slice(0, MAX_NOTES) }),
+    ...noteFields([...notes.values()]),
   };
 }
 
 /** The kind of offers that a note is about, if it does not concern the standard ones. */
-export function offerKindOfNote(note: string): OfferKind | undefined {
-  if (/^(Arm nodes|GKE taints Arm)/.test(note)) return 'arm';
-  return note.startsWith('AKS taints spot') ? 'spot' : undefined;
+export const KIND_OF_NOTE: ReadonlyMap<string, OfferKind> = new Map([
+  ['arm-images', 'arm'],
+  ['arm-taint', 'arm'],
+  ['spot-taint', 'spot'],
+]);
+
+function noteFields(all: readonly OfferNote[]): Pick<Offers, 'notes' | 'offerNotes'> {
+  const offerNotes = all
+    .slice(0, MAX_NOTES)
+    .map((note) => ({ ...note, message: note.message.slice(0, 2_000) }));
+  return all.length > 0 ? { notes: offerNotes.map(({ message }) => message), offerNotes } : {};
 }
 
 function quantities(amounts: Amounts): Record<string, string> {

@@ -1,9 +1,8 @@
 import { LIMITS } from '../model/limits.ts';
 import type { Snapshot } from '../model/snapshot.ts';
+import { withCause } from './older-files.ts';
 
 type Warning = NonNullable<Snapshot['warnings']>[number];
-
-const OMITTED = /^(\d+) more warnings (of this kind|of other kinds) are omitted\.$/;
 
 /**
  * Cuts warnings to the limits of a snapshot. The most frequent codes are cut first, and end with a count of
@@ -17,18 +16,24 @@ export function boundedWarnings(warnings: readonly Warning[]): Warning[] {
   while (perCode > 1 && lengthWith(perCode) > LIMITS.warnings) perCode--;
   const kept = byCode.flatMap((all) => cut(all, perCode, all[0].code, 'of this kind'));
   // Only a hand-written snapshot can have more codes than the limit.
-  return cut(kept, LIMITS.warnings, 'input', 'of other kinds').map(({ code, subject, message }) => ({
-    code,
-    subject: subject.slice(0, 2_000),
-    message: message.slice(0, 10_000),
-  }));
+  return cut(kept, LIMITS.warnings, 'input', 'of other kinds').map(
+    ({ code, subject, cause = code, workloads, omitted, message }) => ({
+      code,
+      subject: subject.slice(0, 2_000),
+      // A plan repeats these warnings under one code, so each states its cause.
+      cause,
+      ...(workloads && { workloads }),
+      ...(omitted && { omitted }),
+      message: message.slice(0, 10_000),
+    }),
+  );
 }
 
 function cut(warnings: Warning[], length: number, code: string, kind: string): Warning[] {
   if (warnings.length <= length) return warnings;
   const omitted = warnings
     .slice(length - 1)
-    .reduce((sum, { message }) => sum + Number(OMITTED.exec(message)?.[1] ?? 1), 0);
-  const summary = { code, subject: code, message: `${omitted} more warnings ${kind} are omitted.` };
+    .reduce((sum, warning) => sum + (withCause(warning).omitted ?? 1), 0);
+  const summary = { code, subject: code, omitted, message: `${omitted} more warnings ${kind} are omitted.` };
   return [...warnings.slice(0, length - 1), summary];
 }

@@ -2,7 +2,6 @@
 
 import { groupMinimums } from '../kubernetes/groups/minimums.ts';
 import { GROUP_LABELS, readNodes } from '../kubernetes/groups/templates.ts';
-import { showsMissingPods } from '../kubernetes/input/completeness.ts';
 import type { ClusterNode } from '../kubernetes/nodes/node.ts';
 import { LABELS } from '../kubernetes/pins/annotations.ts';
 import { type ClusterSnapshot, type Given, toSnapshot } from '../kubernetes/to-snapshot.ts';
@@ -14,10 +13,12 @@ import { occupiedNodes } from '../model/replicas/placement.ts';
 import type { RightSizing } from '../model/resizes.ts';
 import { type Call, refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
 import { counted } from '../model/values/counted.ts';
+import type { Notice } from '../model/warnings/causes.ts';
 import { alternativesOf, type CatalogSettings } from './alternatives.ts';
 import { boundedWarnings } from './bounded-warnings.ts';
 import { ObjectIndex } from './object-index.ts';
-import { defaultReserve, withAutoscalers } from './reserve.ts';
+import { ownerKey } from './rebind.ts';
+import { defaultReserve, nodesOfGrowingGroups, withAutoscalers } from './reserve.ts';
 import { rightSizingOf } from './right-sizing/resizes.ts';
 import { roomDefaults } from './room-defaults.ts';
 import { withTrafficPrices } from './traffic-prices.ts';
@@ -37,7 +38,7 @@ export interface Settings extends Given, CatalogSettings {
   /** Whether the objects were listed from the API server, so that none is missing. */
   isLive?: boolean | undefined;
   /** Warnings from reading the input, such as a price file. */
-  notices?: readonly string[] | undefined;
+  notices?: readonly Notice[] | undefined;
   /** A deployment whose pods are added as pending ones. */
   manifests?: Manifests | undefined;
 }
@@ -102,8 +103,11 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
   };
   const ofUsage: Warning[] = [];
-  const { workloads, evidence, rightSizing } = measured(cluster.snapshot, index, (subject, message) =>
-    ofUsage.push({ code: `usage-${subject}`, subject, message }),
+  const { workloads, evidence, rightSizing } = measured(
+    cluster.snapshot,
+    index,
+    (subject, message, concerned) =>
+      ofUsage.push({ code: `usage-${subject}`, subject, workloads: concerned, message }),
   );
   const calls = knownCalls(settings.calls ?? [], cluster.snapshot, (text) => notices.push(text));
   const carried = boundedWarnings([
@@ -111,10 +115,18 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...ofUsage,
     ...manual,
     // File readers drop unknown kinds early, so this warning would differ by route.
-    ...warnings.filter(({ code }) => code !== 'unknown-kind'),
-    ...notices.map((message, i) => ({ code: 'input', subject: `input ${i + 1}`, message })),
+    ...withWorkloads(
+      warnings.filter(({ code }) => code !== 'unknown-kind'),
+      cluster.snapshot,
+    ),
+    ...notices.map((notice, i) => ({
+      code: 'input',
+      subject: `input ${i + 1}`,
+      ...(typeof notice === 'string' ? { message: notice } : notice),
+    })),
   ]);
   const unprotected = unprotectedWorkloads(cluster.snapshot, index);
+  const autoscaled = nodesOfGrowingGroups(groups, nodes);
   const snapshot: Snapshot = {
     ...withGroupLabels(cluster.snapshot, nodes, [...pools, ...(settings.pools ?? [])]),
     workloads: withAutoscalers(workloads, index),
@@ -123,11 +135,26 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     defaults,
     alternatives: {
       ...alternativesOf(cluster, index, settings),
+      ...(autoscaled.length > 0 && { autoscaled }),
       ...(rightSizing && { rightSizing }),
       ...(unprotected.length > 0 && { unprotected }),
     },
   };
   return { ...cluster, warnings, snapshot: withTrafficPrices(snapshot) };
+}
+
+/** A Rollout is left out, because its warnings concern the reserve even if it does not move. */
+const CONTROLLERS = ['Deployment', 'StatefulSet', 'ReplicaSet', 'CloneSet', 'Job'];
+
+/** Names the workload of each warning whose subject is its controller. */
+function withWorkloads(warnings: readonly Warning[], { workloads }: Snapshot): Warning[] {
+  const owners = workloads.map((workload) => ownerKey(workloadKey(workload)));
+  const byTitle = new Map(owners.flatMap((key) => CONTROLLERS.map((kind) => [`${kind} ${key}`, [key]])));
+  // All signs of a partial dump have one remedy, so views show them as one cause.
+  return warnings.map(({ cause: _, ...warning }) => ({
+    ...warning,
+    workloads: byTitle.get(warning.subject),
+  }));
 }
 
 function knownCalls(calls: readonly Call[], { workloads }: Snapshot, note: (text: string) => void): Call[] {
@@ -142,7 +169,7 @@ function knownCalls(calls: readonly Call[], { workloads }: Snapshot, note: (text
 function measured(
   snapshot: Snapshot,
   index: ObjectIndex,
-  warn: (subject: string, message: string) => void,
+  warn: (subject: string, message: string, workloads?: string[]) => void,
 ): Pick<Snapshot, 'workloads'> & { evidence?: string; rightSizing?: RightSizing | undefined } {
   if (index.usageObjects.length === 0) return snapshot;
   const readings = readingsIn(index);
@@ -181,7 +208,7 @@ export function withGroupLabels(
 
 /** In a dump that lacks pods, a node without any is probably not empty. */
 function seeminglyEmpty({ snapshot, warnings }: ClusterSnapshot): string[] {
-  if (!warnings.some(({ code, subject }) => code === 'partial-dump' && showsMissingPods(subject))) return [];
+  if (!warnings.some(({ cause }) => cause === 'missing-pods')) return [];
   const occupied = occupiedNodes(snapshot);
   return snapshot.nodes.map(({ name }) => name).filter((name) => !occupied.has(name));
 }

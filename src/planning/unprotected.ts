@@ -1,4 +1,5 @@
 /** Finds the workloads that can lose requests whenever a pod is replaced, by a move or by a rollout. */
+
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { BALANCER_TYPE, TARGET_TYPES } from '../kubernetes/input/add-ons.ts';
 import { GRACEFUL_SHUTDOWN } from '../kubernetes/pins/annotations.ts';
@@ -6,7 +7,9 @@ import { MAX_LACKS, PROTECTIONS, type Protection, type UnprotectedWorkload } fro
 import type { Move, Plan } from '../model/plan.ts';
 import { refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { ObjectIndex } from './object-index.ts';
+import { withCause } from './older-files.ts';
 import { ownerKey } from './rebind.ts';
+import type { ReportWarning } from './report/format.ts';
 
 type Moves = { readonly slots: readonly { readonly moves: readonly Move[] }[] };
 
@@ -161,20 +164,22 @@ export function movedUnprotected(
   return unprotected.filter(({ workload }) => moved.has(refKey(workload)));
 }
 
+const OF_ALL = ['unsupported', 'usage-history', 'spread-lost'];
+
 /**
  * Drops the warnings about workloads that a plan leaves alone, except those that say why. A Rollout's stay too, because
  * they may concern the reserve.
  */
-export function ofMoved<Warning extends { readonly code: string; readonly subject: string }>(
+export function ofMoved<Warning extends ReportWarning>(
   warnings: readonly Warning[],
   { placement = [], slots }: Moves & { readonly placement?: Plan['placement'] },
 ): Warning[] {
   const moved = new Set(slots.flatMap(({ moves }) => moves.map(({ workload }) => ownerKey(workload))));
   const staying = new Set(placement.map(({ workload }) => ownerKey(workload))).difference(moved);
-  return warnings.filter(
-    ({ code, subject }) =>
-      code === 'unsupported' || !staying.has(ownerKey(subject.replace(/^(Deployment|\w+Set|Job) /, ''))),
-  );
+  return warnings.filter((warning) => {
+    const { cause, subject, workloads = [subject] } = withCause(warning);
+    return OF_ALL.includes(cause) || workloads.some((workload) => !staying.has(ownerKey(workload)));
+  });
 }
 
 /** One warning for each workload and protection. */

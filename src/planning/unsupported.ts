@@ -7,6 +7,9 @@ import { controllerOf, type ObjectIndex } from './object-index.ts';
 /** Labels that tell the pods of a ReplicaSet from the copies that `apply` creates. */
 export const HASH_LABELS = ['pod-template-hash', 'rollouts-pod-template-hash'];
 
+export const MANUAL_MOVE =
+  'apply refuses a plan that moves a Job or a pod of a custom owner. Move these by other means, or plan without unpinning them.';
+
 /**
  * Why `apply` cannot move the pods of a controller in any cluster.
  * @param kind with its API version, unless that is `apps/v1`
@@ -52,7 +55,7 @@ export function unsupportedOwners(
       .map(({ workload }) => ({
         code: 'manual-move',
         subject: workload,
-        message: `${workload}: apply refuses a plan that moves a Job or a pod of a custom owner. Move these by other means, or plan without unpinning them.`,
+        message: `${workload}: ${MANUAL_MOVE}`,
       })),
   };
 }

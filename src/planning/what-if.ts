@@ -310,7 +310,7 @@ function podsIn(workloads: readonly Workload[]): number {
 
 function whyLost({ added, sample, shared }: Planned, { warnings }: ClusterSnapshot): string {
   const unknown = warnings.find(
-    ({ code, message }) => code === 'unknown-field' && message.includes(nameOf(added[0])),
+    ({ code, objects }) => code === 'unknown-field' && objects?.includes(`Pod ${nameOf(added[0])}`),
   );
   const {
     nodeName,

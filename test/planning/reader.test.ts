@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
-import { forAgent, forPage, inWordsOf } from '../../src/planning/report/reader.ts';
+import { forAgent, forPage } from '../../src/planning/report/reader.ts';
+import { settingNames } from '../../src/planning/report/setting-names.ts';
 import { big, harness, small, web } from '../client/cli/harness.ts';
 import { list, statefulSet } from '../kubernetes/objects.ts';
 
@@ -8,19 +9,22 @@ const { file, report } = harness();
 
 test.each([
   ['--catalog --restarts replicated', 'catalog: true, policy.restarts: replicated'],
-  ['(--alpha 0.001), or --alpha.', '(planning.alpha: 0.001), or planning.alpha.'],
-  ['with --unpin job,empty-dir.', 'with planning.unpin: [job,empty-dir].'],
-  ['--make-room --reserve rollouts makes', 'policy.makeRoom: true makes'],
-  ['run restow prices --catalog.', 'run restow prices --catalog.'],
-  ['web--spot and --keep-spread', 'web--spot and --keep-spread'],
-])("the agent's words for %j", (text, worded) => {
-  expect(inWordsOf('agent', text)).toBe(worded);
-  expect(inWordsOf(undefined, text)).toBe(text);
+  ['--alpha 0.001', 'planning.alpha: 0.001'],
+  ['--alpha', 'planning.alpha'],
+  ['--unpin job,empty-dir', 'planning.unpin: [job,empty-dir]'],
+  ['--make-room --reserve rollouts', 'policy.makeRoom: true'],
+])("the agent's names for %j", (flags, names) => {
+  expect(settingNames('agent', ...flags.split(' '))).toBe(names);
+  expect(settingNames(undefined, ...flags.split(' '))).toBe(flags);
 });
 
-test.each(['page', 'agent'] as const)('wording a text twice for the %s changes nothing', (reader) => {
-  const once = inWordsOf(reader, 'a command (--open), -o patches, --catalog FILE, --unpin job or --alpha 1');
-  expect(inWordsOf(reader, once)).toBe(once);
+test("a flag in the user's own text stays as it is", async () => {
+  const message = 'Started with --spot and --keep.';
+  const own = await report(
+    file({ nodes: [], workloads: [], warnings: [{ code: 'own', subject: 'x', message }] }),
+  );
+  expect(forPage(own).warnings).toMatchObject([{ message }]);
+  expect(forPage(forPage(own))).toEqual(forPage(own));
 });
 
 test("the agent's report advises its own settings, and the page its controls", async () => {

@@ -3,6 +3,7 @@ import { REASON_CODES } from '../../kubernetes/pins/reasons.ts';
 import type { ClusterSnapshot } from '../../kubernetes/to-snapshot.ts';
 import { SNAPSHOT_WARNING_CODES } from '../../kubernetes/warnings.ts';
 import { Snapshot } from '../../model/snapshot.ts';
+import { WARNING_FACTS } from '../../model/warnings/causes.ts';
 import { validate } from '../http/body.ts';
 import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
@@ -14,6 +15,9 @@ const SnapshotWarning = z
     code: z.enum(SNAPSHOT_WARNING_CODES),
     subject: z.string().describe('The affected object or setting.'),
     count: z.int().describe('Number of affected objects.'),
+    objects: z.array(z.string()).optional().describe('The first few of those objects.'),
+    cause: WARNING_FACTS.cause,
+    omitted: WARNING_FACTS.omitted,
     message: z.string(),
   })
   .meta({ id: 'SnapshotWarning' });

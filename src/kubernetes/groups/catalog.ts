@@ -18,6 +18,7 @@ import { diskKindOf } from '../volumes/disk-kinds.ts';
 import { DUMP_COMMAND } from '../warnings.ts';
 import { ATTACHMENTS } from './allocatable.ts';
 import { readDaemons } from './daemon-overhead.ts';
+import type { AddNote } from './exclusions.ts';
 import { type CatalogRequest, GroupOffers, type OfferContext, type TypeOffer } from './group-offers.ts';
 import { GPU, instanceTypes } from './instance-types.ts';
 import type { Offer } from './limits.ts';
@@ -59,22 +60,23 @@ const SHORTLISTED_OFFERS = 36;
 export function buildCatalog(
   rows: readonly PriceRow[] | undefined,
   source: CatalogSource,
-  warn: (text: string) => void,
+  warn: AddNote,
   request: CatalogRequest = {},
 ): Catalog {
-  const notes = new Set<string>();
+  const notes = new Map<string, Parameters<AddNote>>();
+  const add: AddNote = (...note) => void notes.set(note[0], note);
   const { nodes, assumptions } = source.snapshot;
   // Offers are compared with the running nodes at list prices, and discounted afterwards.
   const atList = nodes.map((node) => ({ ...node, pricePerHour: node.listPricePerHour ?? node.pricePerHour }));
   const snapshot = { ...source.snapshot, nodes: atList };
-  const offers = allOffers(rows ?? [], { ...source, snapshot }, (text) => notes.add(text), request).map(
-    (offer) => (assumptions?.sustainedUse ? { ...offer, pool: withSustainedUse(offer.pool) } : offer),
+  const offers = allOffers(rows ?? [], { ...source, snapshot }, add, request).map((offer) =>
+    assumptions?.sustainedUse ? { ...offer, pool: withSustainedUse(offer.pool) } : offer,
   );
   const perCpu = ({ pool, type }: TypeOffer): number => Number(pool.pricePerHour) / type.cpu;
   offers.sort((a, b) => perCpu(a) - perCpu(b) || byName(a.pool.name, b.pool.name));
   if (offers.length > LIMITS.pools)
-    notes.add(`Of ${offers.length} offers, only the ${LIMITS.pools} cheapest per vCPU are used.`);
-  for (const note of notes) warn(note);
+    add(`Of ${offers.length} offers, only the ${LIMITS.pools} cheapest per vCPU are used.`);
+  for (const note of notes.values()) warn(...note);
   return {
     offers: withUniqueNames(fairShare(offers), source.snapshot),
     isEstimated: offers.some(({ isEstimated }) => isEstimated),
@@ -84,7 +86,7 @@ export function buildCatalog(
 function allOffers(
   rows: readonly PriceRow[],
   source: CatalogSource,
-  warn: (text: string) => void,
+  warn: AddNote,
   request: CatalogRequest,
 ): TypeOffer[] {
   const { snapshot, daemonSets = [] } = source;
@@ -140,7 +142,7 @@ function allOffers(
     ],
   };
   const offers = groups.flatMap(({ template, sites }) => new GroupOffers(template, context).offersIn(sites));
-  for (const note of caveats(offers, context)) warn(note);
+  for (const [code, message] of Object.entries(caveats(offers, context))) if (message) warn(message, code);
   if (offers.length > 0 && daemonSets.length === 0 && context.daemons.some(({ isStatic }) => !isStatic))
     warn(
       `The dump has no DaemonSets, so new nodes are assumed to run the daemons of their group. Add them with: ${DUMP_COMMAND}`,
@@ -174,8 +176,11 @@ function diskKindsInUse(
   return [...new Set(kinds?.flatMap((kind) => (kind === 'unknown' ? possible : (kind ?? []))) ?? possible)];
 }
 
-/** Warnings that a user should read before relying on the offers. */
-function caveats(offers: readonly TypeOffer[], { prices, workers }: OfferContext): string[] {
+/** Warnings that a user should read before relying on the offers, by code. */
+function caveats(
+  offers: readonly TypeOffer[],
+  { prices, workers }: OfferContext,
+): Record<string, string | false | undefined> {
   const estimated = offers.find(({ isEstimated }) => isEstimated);
   const hasArm = workers.some((node) => archOf(node) === 'arm64');
   const newArm = offers.filter(({ type }) => type.arch === 'arm64' && !hasArm);
@@ -184,15 +189,18 @@ function caveats(offers: readonly TypeOffer[], { prices, workers }: OfferContext
     type.builtIn?.cloud === 'azure' &&
     !template.isKarpenter &&
     template.members[0].capacityType !== 'spot';
-  return [
-    estimated && prices.describeEstimate(estimated.type),
-    newArm.length > 0 &&
+  return {
+    'estimated-offers': estimated && prices.describeEstimate(estimated.type),
+    'arm-images':
+      newArm.length > 0 &&
       'Arm nodes need arm64 images of every workload and DaemonSet that runs there, which a dump does not show.',
-    newArm.some(({ type }) => type.builtIn?.cloud === 'google') &&
+    'arm-taint':
+      newArm.some(({ type }) => type.builtIn?.cloud === 'google') &&
       'GKE taints Arm nodes: workloads must tolerate kubernetes.io/arch=arm64.',
-    offers.some(isNewAzureSpot) &&
+    'spot-taint':
+      offers.some(isNewAzureSpot) &&
       'AKS taints spot nodes: workloads must tolerate kubernetes.azure.com/scalesetpriority=spot.',
-  ].filter((note) => typeof note === 'string');
+  };
 }
 
 /** Takes turns among groups and capacity types, so that spot offers do not crowd out all others. */

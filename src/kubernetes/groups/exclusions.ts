@@ -1,5 +1,8 @@
 import type { NodeSelectorRequirement } from '../../model/scheduling/node-scheduling.ts';
 
+/** Takes a note on the offers. Without a code, the note is a cause of its own. */
+export type AddNote = (message: string, code?: string, subject?: string) => void;
+
 /** Why instance types are not offered to a node group, and what is assumed about those that are. */
 export class Exclusions {
   readonly #reasons = new Map<string, { reason: string; isFallback: boolean }>();
@@ -25,7 +28,7 @@ export class Exclusions {
     this.#admitted.add(type);
   }
 
-  notes(group: string, offered: readonly string[]): string[] {
+  notes(group: string, offered: readonly string[]): { code: string; message: string }[] {
     const excluded = Map.groupBy(
       [...this.#reasons].filter(([type]) => !this.#admitted.has(type)),
       ([, { reason }]) => reason,
@@ -38,13 +41,22 @@ export class Exclusions {
       const types = [...all].filter((type) => offered.includes(type));
       return types.length === 0
         ? []
-        : `For the ${group}, a low safe value stands for the unknown ${FACTS[column]} of ${sample(types)}. Add the catalog column ${column}.`;
+        : {
+            code: `assumed-${column}`,
+            message: `For the ${group}, a low safe value stands for the unknown ${FACTS[column]} of ${sample(types)}. Add the catalog column ${column}.`,
+          };
     });
     const list = causes.join('; ');
     if (offered.length > 0)
-      return [...(list ? [`Not offered to the ${group}: ${list}.`] : []), ...assumptions];
+      return [
+        ...(list ? [{ code: 'types-excluded', message: `Not offered to the ${group}: ${list}.` }] : []),
+        ...assumptions,
+      ];
     return [
-      `No catalog type fits the ${group}: ${list ? `left out ${list}` : 'check its region, architecture, requirements and limits'}.`,
+      {
+        code: 'no-type-fits',
+        message: `No catalog type fits the ${group}: ${list ? `left out ${list}` : 'check its region, architecture, requirements and limits'}.`,
+      },
     ];
   }
 }

@@ -14,7 +14,7 @@ import { normalizeCapacityType } from '../nodes/capacity-type.ts';
 import { type ClusterNode, locationOf } from '../nodes/node.ts';
 import { allocatableOf, oneOfEachSize, type Surroundings } from './allocatable.ts';
 import { type Daemon, daemonOverhead } from './daemon-overhead.ts';
-import { describeRequirement, Exclusions } from './exclusions.ts';
+import { type AddNote, describeRequirement, Exclusions } from './exclusions.ts';
 import { GPU, type InstanceType, isCurrent } from './instance-types.ts';
 import { fittingCount, type Offer } from './limits.ts';
 import type { OfferPrices } from './offer-prices.ts';
@@ -54,7 +54,7 @@ export interface OfferContext extends Omit<Surroundings, 'peers'> {
   readonly total: Amounts;
   /** Like existing nodes, new ones carry only the labels that something selects by. */
   readonly labelKeys: readonly string[];
-  readonly warn: (text: string) => void;
+  readonly warn: AddNote;
   readonly bySite?: OffersBySite | undefined;
 }
 
@@ -126,11 +126,11 @@ export class GroupOffers {
       return found;
     });
     const title = `node group ${name || `of ${this.#peers[0].name}`}`;
-    for (const note of this.#exclusions.notes(
+    for (const { code, message } of this.#exclusions.notes(
       title,
       offers.map(({ type }) => type.name),
     ))
-      this.#context.warn(note);
+      this.#context.warn(message, code, title);
     return offers;
   }
 

@@ -15,6 +15,8 @@ interface Group {
   readonly name: string;
   readonly minimum: number;
   readonly isEmpty?: boolean;
+  /** Whether the group has reached its maximum size. */
+  readonly isFull?: boolean;
 }
 
 /** Minimum sizes from Cluster Autoscaler's status ConfigMap, or else its pod, and from Karpenter's static NodePools. */
@@ -108,18 +110,25 @@ export function sizeAfter(
 }
 
 /** The status is YAML in current versions, and plain text in older ones. */
-function autoscalerGroups(status: string, warn: (text: string) => void): Group[] {
+export function autoscalerGroups(status: string, warn: (text: string) => void): Group[] {
   if (!/^nodeGroups:/m.test(status))
-    return Array.from(status.matchAll(/Name: +(\S+)\s+Health:.*minSize=(\d+)/g), ([text, name, minimum]) => ({
-      name,
-      minimum: Number(minimum),
-      isEmpty: /\bcloudProviderTarget=0\b/.test(text),
-    }));
+    return Array.from(
+      status.matchAll(/Name: +(\S+)\s+Health:.*minSize=(\d+)(?:, maxSize=(\d+))?/g),
+      ([text, name, minimum, maximum]) => ({
+        name,
+        minimum: Number(minimum),
+        isEmpty: /\bcloudProviderTarget=0\b/.test(text),
+        isFull: Number(/\bcloudProviderTarget=(\d+)/.exec(text)?.[1]) >= Number(maximum),
+      }),
+    );
   try {
     return recordsIn(recordAt(parseYaml(status)[0])['nodeGroups']).map((group) => ({
       name: String(group['name']),
       minimum: Number(recordAt(group, 'health')['minSize']),
       isEmpty: Number(recordAt(group, 'health')['cloudProviderTarget']) === 0,
+      isFull:
+        Number(recordAt(group, 'health')['cloudProviderTarget']) >=
+        Number(recordAt(group, 'health')['maxSize']),
     }));
   } catch (error) {
     if (!(error instanceof ReadError)) throw error;

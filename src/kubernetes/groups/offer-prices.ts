@@ -9,9 +9,6 @@ import { folded, matchingRows, normalizeOs, type PriceRow } from '../prices.ts';
 import { GPU, type InstanceType } from './instance-types.ts';
 import type { Site } from './sites.ts';
 
-/** How the note on estimated offers begins. */
-export const ESTIMATED_OFFERS = 'Prices of new nodes are estimated';
-
 export type OfferPrice = { amount: string; isEstimated: boolean } | { missing: string };
 
 /** Prices of new nodes. A doubt raises the price or leaves the type out, so that it never becomes a saving. */
@@ -90,7 +87,7 @@ export class OfferPrices {
     const source = list ? `list prices in ${list.region} of ${list.date}` : 'their sizes';
     const scale = this.#scale?.toFixed(2) ?? '1.00';
     const scaled = scale === '1.00' ? '' : `, times ${scale} to match the running nodes`;
-    return `${ESTIMATED_OFFERS} from ${source}${scaled}. For current ones, run restow prices --catalog.`;
+    return `Prices of new nodes are estimated from ${source}${scaled}. For current ones, run restow prices --catalog.`;
   }
 
   #rowsOf(name = ''): readonly PriceRow[] {

@@ -3,18 +3,16 @@ import { type ClusterPod, controllersOf } from '../pods/pod.ts';
 import type { Dump } from './dump.ts';
 import { type Kind, kindNamed, metaOf } from './kinds.ts';
 
-const NO_PODS = 'There are no Pods';
-const ONE_NAMESPACE = 'All pods are in the namespace';
-const UNSEEN_PODS = 'The pods of running workloads are missing in';
-
-/** Whether a sign shows that the pods of applications are missing. */
-export function showsMissingPods(sign: string): boolean {
-  return sign === NO_PODS || sign === `${ONE_NAMESPACE} kube-system` || sign.startsWith(UNSEEN_PODS);
+export interface Sign {
+  readonly subject: string;
+  /** `missing-pods` if the sign shows that the pods of applications are missing. */
+  readonly cause?: 'missing-pods' | undefined;
 }
 
 /** Signs that a dump lacks objects, so that nodes may look emptier than they are or pods less movable. */
-export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): string[] {
-  if (!dump.has('Pod')) return [NO_PODS];
+export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): Sign[] {
+  const cause = 'missing-pods';
+  if (!dump.has('Pod')) return [{ subject: 'There are no Pods', cause }];
   const missing = [...referencedKinds(dump, pods)].filter((kind) => !dump.has(kind)).sort();
   // The pods of added manifests, which no scheduler has seen, say nothing about the dump.
   const seen = dump
@@ -37,11 +35,18 @@ export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): str
     .all('Node')
     .some(({ claimed }) => recordAt(claimed.raw, 'status', 'nodeInfo')['kubeletVersion']);
   const isOneNamespace = namespaces.size === 1 && (hasKubelets || namespaces.has('kube-system'));
-  return [
-    ...(missing.length > 0 ? [`There are no ${missing.map((kind) => `${kind}s`).join(', ')}`] : []),
-    ...(isOneNamespace ? [`${ONE_NAMESPACE} ${[...namespaces][0].slice(0, 63)}`] : []),
-    ...(lacking.length > 0 ? [`${UNSEEN_PODS} ${lacking.join(', ').slice(0, 200)}`] : []),
+  const signs: (Sign | false)[] = [
+    missing.length > 0 && { subject: `There are no ${missing.map((kind) => `${kind}s`).join(', ')}` },
+    isOneNamespace && {
+      subject: `All pods are in the namespace ${[...namespaces][0].slice(0, 63)}`,
+      cause: namespaces.has('kube-system') ? cause : undefined,
+    },
+    lacking.length > 0 && {
+      subject: `The pods of running workloads are missing in ${lacking.join(', ').slice(0, 200)}`,
+      cause,
+    },
   ];
+  return signs.filter((sign) => sign !== false);
 }
 
 function referencedKinds(dump: Dump, pods: readonly ClusterPod[]): Set<Kind> {

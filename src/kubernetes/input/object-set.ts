@@ -1,6 +1,7 @@
 import { readDocuments } from '../../input/documents.ts';
 import { INPUT_LIMITS, ReadError, TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
+import type { Notice } from '../../model/warnings/causes.ts';
 import { isAddOn } from './add-ons.ts';
 import { withoutContainerLogs } from './container-logs.ts';
 import { KINDS, type Kind, kindNamed } from './kinds.ts';
@@ -23,7 +24,7 @@ export class ObjectSet {
   /** Signs that objects are missing, for the `partial` field of `toSnapshot`. */
   readonly partial = new Set<string>();
   /** Warnings about files that planning does not need. */
-  readonly notices = new Set<string>();
+  readonly notices = new Set<Notice>();
 
   readonly #cluster = new OneCluster();
   readonly #reduce: (item: unknown) => unknown;

@@ -5,6 +5,7 @@ import type { Taint, Toleration } from '../../model/scheduling/node-scheduling.t
 import { untolerated, unwelcoming } from '../../model/scheduling/node-selection.ts';
 import type { Spot } from '../../model/scheduling/spot.ts';
 import type { PlacedReplica, Workload } from '../../model/snapshot.ts';
+import { MAX_PINS, MAX_SUBJECT_LENGTH, type Pin } from '../../model/warnings/causes.ts';
 import type { Amounts } from '../input/amounts.ts';
 import { countingNodes } from '../nodes/counted-nodes.ts';
 import type { Platforms } from '../nodes/platform.ts';
@@ -161,10 +162,10 @@ function placedWorkload(
       ...(placed.device !== undefined && { device: placed.device }),
       ...(placed.volumes.length > 0 && { volumes: [...placed.volumes] }),
       ...(movable > 0 && reasons[i].length > 0 && { movable: false }),
-      ...(texts[i] !== '' && texts[i] !== common && { movableReason: texts[i] }),
+      ...(texts[i] !== '' && texts[i] !== common && { movableReason: texts[i], pins: pinsFor(reasons[i]) }),
     })),
     ...(isRecreated(pods) ? { mode: 'recreate' as const } : rolloutOf(pods)),
-    ...(common !== undefined && pinned(common, isScheduled)),
+    ...(common !== undefined && pinned(reasons[0], isScheduled)),
     ...(pod.priority !== 0 && { priority: pod.priority }),
     ...(isScheduled &&
       demands.nodeSelector.size > 0 && { nodeSelector: Object.fromEntries(demands.nodeSelector) }),
@@ -182,8 +183,13 @@ function placedWorkload(
   return { workload, pods, reasons };
 }
 
-function pinned(movableReason: string, rescheduled: boolean): Partial<Workload> {
-  return { movable: false, movableReason, ...(rescheduled && { rescheduled }) };
+function pinned(reasons: readonly Reason[], rescheduled: boolean): Partial<Workload> {
+  return {
+    movable: false,
+    movableReason: movableReasonOf(reasons),
+    pins: pinsFor(reasons),
+    ...(rescheduled && { rescheduled }),
+  };
 }
 
 function rolloutOf(pods: readonly PlacedPod[]): Pick<Workload, 'rolloutPods'> {
@@ -219,6 +225,17 @@ function ownRequests(
 ): Pick<PlacedReplica, 'requests'> {
   const requests = toRequests(running);
   return JSON.stringify(requests) === JSON.stringify(arriving) ? {} : { requests };
+}
+
+function pinsFor(reasons: readonly Reason[]): Pin[] {
+  const distinct = new Map(reasons.map((reason) => [`${reason.code} ${reason.object ?? ''}`, reason]));
+  return [...distinct]
+    .sort(([a], [b]) => byName(a, b))
+    .slice(0, MAX_PINS)
+    .map(([, { code, object }]) => ({
+      code,
+      ...(object && { subject: object.slice(0, MAX_SUBJECT_LENGTH) }),
+    }));
 }
 
 const LONGEST_REASON = 200;

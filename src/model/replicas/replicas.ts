@@ -1,4 +1,5 @@
 import type { PlacedReplica, Workload } from '../snapshot.ts';
+import type { Pin } from '../warnings/causes.ts';
 import { byName, countsOf, hasNames, movableCountsOf } from './placement.ts';
 import { hasVariants, type Variant, variantOf, variantText } from './variants.ts';
 
@@ -10,6 +11,8 @@ export interface Replica {
   movable: boolean;
   /** Why it is pinned, if the snapshot says. */
   movableReason?: string;
+  /** The causes that `movableReason` names, if the snapshot says. */
+  pins?: Pin[];
   /** Its own requests, peaks and volumes, in canonical form. */
   variant?: Variant;
 }
@@ -46,8 +49,7 @@ export function replicasOf(workload: Workload): Replica[] {
         name: `${workload.name}-${replicas.length}`,
         node,
         movable: i < may,
-        ...(workload.movable === false &&
-          workload.movableReason && { movableReason: workload.movableReason }),
+        ...(workload.movable === false && reasonFields(workload)),
       });
   }
   return replicas;
@@ -56,16 +58,24 @@ export function replicasOf(workload: Workload): Replica[] {
 function read(workload: Workload, replica: PlacedReplica, name: string): Replica {
   const variant = variantOf(workload, replica);
   const movable = workload.movable !== false && replica.movable !== false;
-  const movableReason = movable ? undefined : reasonOf(workload, replica);
   const result: Replica = { name, node: replica.node, movable };
-  if (movableReason) result.movableReason = movableReason;
+  if (!movable) Object.assign(result, reasonOf(workload, replica));
   if (variant) result.variant = variant;
   return result;
 }
 
 /** The replica's own reason takes precedence. */
-function reasonOf(workload: Workload, { movableReason }: PlacedReplica): string | undefined {
-  return movableReason ?? (workload.movable === false ? workload.movableReason : undefined);
+function reasonOf(workload: Workload, replica: PlacedReplica): Reason {
+  return reasonFields(replica.movableReason || workload.movable !== false ? replica : workload);
+}
+
+type Reason = Pick<Replica, 'movableReason' | 'pins'>;
+
+/** The fields that say why a replica or workload is pinned. Codes count only beside their text. */
+export function reasonFields({ movableReason, pins }: Pick<Workload, keyof Reason>): Reason {
+  if (!movableReason) return {};
+  const ordered = pins?.map(({ code, subject }) => ({ code, ...(subject !== undefined && { subject }) }));
+  return { movableReason, ...(ordered && { pins: ordered }) };
 }
 
 /** Whether any pinned replica states a different reason than its workload. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
+import { WARNING_FACTS } from './causes.ts';
 
 /** Reasons for pinning a pod that are policy, so a user may override them. */
 export const POLICY_PINS = [
@@ -62,6 +63,7 @@ export const ConversionWarnings = z
       .strictObject({
         code: z.string().max(100),
         subject: z.string().max(2_000),
+        ...WARNING_FACTS,
         message: z.string().max(10_000),
       })
       .meta({ id: 'ConversionWarning' }),

@@ -3,11 +3,11 @@
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
-import type { SimpleReason } from '../../reasons/simple.ts';
 import { RIGHT_SIZED } from '../right-sizing/resized.ts';
 import { WHAT_IF } from '../what-if.ts';
 import type { Next, Report } from './format.ts';
 import { roomHeadline } from './room.ts';
+import { type Reader, settingNames } from './setting-names.ts';
 import { isKarpenter } from './step-rules.ts';
 import { refusedPods } from './what-if.ts';
 import { downtimeText, percent, plain, purposeOf, roughly, statedResources } from './wording.ts';
@@ -24,6 +24,7 @@ type Figures = Pick<
   | 'warnings'
   | 'steps'
   | 'room'
+  | 'reader'
 >;
 
 /** Above this gap, an empty plan says more about the search than about the cluster. */
@@ -31,7 +32,10 @@ const LARGE_GAP = 0.05;
 
 /** Above this share of requested CPU or memory, load beyond the requests has nowhere to go. */
 const TIGHT_PERCENT = 90;
-export const TIGHT_PACKING = `Nodes end over ${TIGHT_PERCENT} % requested. Add usage data, or use --headroom.`;
+
+export function tightPacking(reader?: Reader): string {
+  return `Nodes end over ${TIGHT_PERCENT} % requested. Add usage data, or use ${settingNames(reader, '--headroom')}.`;
+}
 
 export function isPackedBlindly(
   { workloads, warnings = [] }: Snapshot,
@@ -53,18 +57,17 @@ const PATCH: Next = {
   command: 'restow plan -o patches',
 };
 
-/** @param reasons why each node stays */
-export function headlineOf(figures: Figures, reasons: readonly SimpleReason[]): string {
-  return roomHeadline(figures) ?? savingHeadline(figures, reasons);
+export function headlineOf(figures: Figures): string {
+  return roomHeadline(figures) ?? savingHeadline(figures);
 }
 
-function savingHeadline(figures: Figures, reasons: readonly SimpleReason[]): string {
+function savingHeadline(figures: Figures): string {
   const { cluster, plan } = figures;
   const { moves } = plan.objective;
   if (plan.violations?.length)
     return `This plan breaks ${counted(plan.violations.length, 'rules')}: do not apply it`;
   if (moves === 0 && cluster.after.nodes === cluster.before.nodes)
-    return `Nothing to save as it is: ${whyNothing(figures, reasons)}${outlook(figures)}`;
+    return `Nothing to save as it is: ${whyNothing(figures)}${outlook(figures)}`;
   const added = plan.opened?.length ? ` (${plan.opened.length} new)` : '';
   const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}${added}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime, plan.options)}`;
   return `${savingText(figures)}: ${change}`;
@@ -87,7 +90,7 @@ function outlook({ steps, currency, isEstimated }: Figures): string {
   return `. The step "${title}" saves ${isEstimated ? 'about ' : ''}${roughly(monthlySaving)} ${currency} a month`;
 }
 
-const KEEPERS: Partial<Record<SimpleReason['kind'], string>> = {
+const KEEPERS: Partial<Record<string, string>> = {
   pin: 'pods that cannot move keep',
   minimum: 'node group minimums keep',
   'no-price': 'there is no price for',
@@ -95,15 +98,15 @@ const KEEPERS: Partial<Record<SimpleReason['kind'], string>> = {
   traffic: 'the cost of traffic keeps',
   zone: 'zone spreads that must survive a node loss keep',
   'no-node': 'pods that may run nowhere else keep',
-  'move-price': 'the price of a move (--alpha) keeps',
 };
 
-function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readonly SimpleReason[]): string {
+function whyNothing({ plan, warnings, cluster, nodes, reader }: Figures): string {
+  const reasons = nodes.flatMap(({ reasonCode }) => (reasonCode ? { kind: reasonCode } : []));
   if (reasons.length === 0) return 'the snapshot has no billed nodes';
   if (warnings.some(({ code }) => code === 'minimum-saving'))
     return 'the best plan saves less than the minimum saving';
   const { maxMoves } = plan.options;
-  const open = unsettled(plan);
+  const open = unsettled(plan, reader);
   // The pods of such a node would fit elsewhere, so what keeps the other nodes is not the reason.
   if (reasons.some(({ kind }) => kind === 'other')) {
     if (maxMoves === 0) return 'the options allow no move';
@@ -125,8 +128,10 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
   const byKind = Map.groupBy(telling, (reason) => reason.kind);
   const [[kind, { length }]] = [...byKind].sort((a, b) => b[1].length - a[1].length);
   if (kind === 'no-room') return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
-  const keeperOf = (each: SimpleReason['kind']): string =>
-    KEEPERS[each] ??
+  const keeperOf = (each: string): string =>
+    (each === 'move-price'
+      ? `the price of a move (${settingNames(reader, '--alpha')}) keeps`
+      : KEEPERS[each]) ??
     (plan.options.reserve
       ? 'the reserve for rollouts and node loss, or a placement rule, keeps'
       : 'the placement rules and the cost of moves keep');
@@ -145,11 +150,11 @@ function keptText(kept: number, free: number, all: number): string {
 }
 
 /** What a large gap leaves open. */
-function unsettled({ objective, binding }: Figures['plan']): string | undefined {
+function unsettled({ objective, binding }: Figures['plan'], reader?: Reader): string | undefined {
   const gap = objective.levels.find((level) => Number(level.gap) > LARGE_GAP)?.gap;
   if (!gap) return undefined;
   return binding.includes('keepRoom')
-    ? `no plan was found that saves and keeps room for pending pods, but one with --ignore-pending may save up to ${percent(gap)}`
+    ? `no plan was found that saves and keeps room for pending pods, but one with ${settingNames(reader, '--ignore-pending')} may save up to ${percent(gap)}`
     : `the search found no plan, but one may save up to ${percent(gap)}`;
 }
 

@@ -7,13 +7,14 @@ import {
 } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
-import { replicasOf } from '../../model/replicas/replicas.ts';
+import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
 import { type Node, refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
 import { hostsOf } from '../hosts.ts';
+import { pinCodesOf } from '../older-files.ts';
 import type { Blocker, Report } from './format.ts';
-import { inWordsOf } from './reader.ts';
+import { settingNames } from './setting-names.ts';
 import { monthlyAmount, roughly, sentence, sumOfPrices } from './wording.ts';
 
 /** The causes that are no pin of a pod. A node's protection has the code of a pin, but another remedy. */
@@ -41,7 +42,7 @@ export function blockerText(
   { currency, reader }: Pick<Report, 'currency' | 'reader'>,
 ): string {
   const { cause, remedy, flags, alone } = blocker;
-  const settings = inWordsOf(reader, flags.join(' '));
+  const settings = settingNames(reader, ...flags);
   const change = settings ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${settings})` : remedy;
   const frees = alone?.nodes.length
     ? `at most ${counted(alone.nodes.length, 'nodes')} (${roughly(alone.monthlyCost)} ${currency} a month)`
@@ -155,15 +156,13 @@ function podHolds(snapshot: Snapshot, { options }: Plan): Hold[] {
     const own = unsupported.has(workloadKey(workload)) ? ['unsupported'] : isHeldUp ? ['recreate'] : [];
     return replicasOf(workload).flatMap((replica) => {
       const node = removable.get(replica.node);
-      const causes = replica.movable ? own : codesIn(replica.movableReason);
+      const causes = replica.movable ? own : causesOf(replica);
       return node ? causes.map((cause) => ({ cause, node, workload })) : [];
     });
   });
 }
 
-/** A snapshot has its pin reasons as text. */
-function codesIn(reason = ''): string[] {
-  const words = reason.split(', ').map((part) => part.split(' ')[0]);
-  const codes = REASON_CODES.filter((code) => words.includes(code));
+function causesOf(replica: Replica): string[] {
+  const codes = pinCodesOf(replica);
   return codes.length > 0 ? codes : ['pinned'];
 }

@@ -1,4 +1,5 @@
 /** What it would cost to turn off Karpenter's consolidation, which evicts pods that Restow leaves in place. */
+
 import { NODE_POOL } from '../../kubernetes/groups/node-pool.ts';
 import { minBigint } from '../../model/decimal.ts';
 import { forbiddenRestarts } from '../../model/options/restarts.ts';
@@ -7,15 +8,21 @@ import type { PlanRequest } from '../../model/read-question.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { DEFAULT_CURRENCY, type Node, refKey, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { pinCodesOf } from '../older-files.ts';
 import type { ReportWarning } from './format.ts';
 import { monthlyAmount, roughly, someOf, sumOfPrices } from './wording.ts';
 
 export const LEFT_TO_KARPENTER = 'left-to-karpenter';
 /** Pin reasons that stop Karpenter too. */
-const STOPS_KARPENTER =
-  /(^|, )(do-not-disrupt|daemon-kept|node-kept|disruption-budget|two-disruption-budgets)\b/;
+const STOPS_KARPENTER = [
+  'do-not-disrupt',
+  'daemon-kept',
+  'node-kept',
+  'disruption-budget',
+  'two-disruption-budgets',
+];
 /** Pin reasons that end by themselves. */
-const PASSING = /^(job|rollout-under-way|not-ready)\b/;
+const PASSING = ['job', 'rollout-under-way', 'not-ready'];
 
 /** A warning if Karpenter can drain nodes that no plan under these options can empty. */
 export function leftToKarpenter({ snapshot, options }: PlanRequest): ReportWarning[] {
@@ -27,13 +34,13 @@ export function leftToKarpenter({ snapshot, options }: PlanRequest): ReportWarni
   const unsupported = new Set(snapshot.defaults?.unsupported?.map(({ workload }) => refKey(workload)));
   const hosted = Map.groupBy(
     snapshot.workloads.flatMap((workload) =>
-      replicasOf(workload).map(({ node, movable, movableReason = '' }) => ({
+      replicasOf(workload).map(({ node, movable, ...reason }) => ({
         node,
         workload,
-        stopsKarpenter: STOPS_KARPENTER.test(movableReason),
+        stopsKarpenter: pinCodesOf(reason).some((code) => STOPS_KARPENTER.includes(code)),
         stays: movable
           ? mayNotRestart(workload) || unsupported.has(workloadKey(workload))
-          : !PASSING.test(movableReason),
+          : !PASSING.includes(pinCodesOf(reason)[0]),
       })),
     ),
     ({ node }) => node,

@@ -2,12 +2,12 @@ import { readableUnits, resourceUnits } from '../../model/quantity.ts';
 import { counted } from '../../model/values/counted.ts';
 import { oneLine } from '../../network/drawing.ts';
 import { blockerText } from './blockers.ts';
+import { findingsOf, riskEntries } from './findings.ts';
 import type { GroupChange, Report, ReportNode, Step } from './format.ts';
-import { inWordsOf } from './reader.ts';
+import { settingNames } from './setting-names.ts';
 import { addedBy } from './steps.ts';
 import {
   disruption,
-  findingsOf,
   formatAmount,
   groupTitle,
   isLikelyMistake,
@@ -21,7 +21,7 @@ import {
 } from './wording.ts';
 
 /** Characters per list. All lists together fit the 65,536 of a GitHub comment. */
-const BUDGET = { moves: 22_000, nodes: 5_000, text: 2_500 };
+const BUDGET = { moves: 18_000, nodes: 5_000, text: 2_500 };
 
 /** A code span also stops links, @mentions and emoji, which backslashes do not. */
 function code(text: string): string {
@@ -83,7 +83,7 @@ function stepRow(
   const fruitless =
     status === 'unsettled' ? 'A longer search may find a saving.' : 'No further saving found.';
   const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : fruitless;
-  const command = status === 'saves' && flags.length > 0 ? code(inWordsOf(reader, flags.join(' '))) : '';
+  const command = status === 'saves' && flags.length > 0 ? code(settingNames(reader, ...flags)) : '';
   return row(
     title,
     formatAmount(monthlyCost),
@@ -139,10 +139,8 @@ export function markdownReport(report: Report): string {
     ...caveats.map((text) => `> **Note:** ${quotesInput.has(text) ? code(text) : text}`),
     section(
       'Risks',
-      (report.risks ?? [])
-        .filter(({ source }) => source === 'plan')
-        .map(({ message }) => `- ${code(message)}`),
-      BUDGET.text / 2,
+      riskEntries(report, 120).map(({ detail }) => `- ${code(detail)}`),
+      2 * BUDGET.text,
       '',
       true,
     ),

@@ -55,7 +55,7 @@ export function reportNodes(
     const instanceType = label(LABELS.instanceType);
     const zone = label(LABELS.zone) ?? (location === name ? undefined : location);
     const outcome = outcomeOf(node, pods);
-    const reason = outcome === 'kept' ? reasons.get(name)?.message : undefined;
+    const reason = outcome === 'kept' ? reasons.get(name) : undefined;
     return [
       {
         name,
@@ -67,7 +67,7 @@ export function reportNodes(
         ...(pricePerHour !== undefined && { pricePerHour: formatMoney(money(pricePerHour)) }),
         ...capacityOf(node),
         outcome,
-        ...(reason && { reason }),
+        ...(reason && { reason: reason.message, reasonCode: reason.kind }),
         pods,
       },
     ];

@@ -8,16 +8,23 @@ import { counted } from '../../model/values/counted.ts';
 import { oversized } from '../../model/warnings/units.ts';
 import { ownerKey } from '../rebind.ts';
 import type { Solved } from '../solve-request.ts';
-import { byProtection, isProtectionWarning, movedUnprotected, ofMoved } from '../unprotected.ts';
+import {
+  byProtection,
+  isProtectionWarning,
+  movedUnprotected,
+  ofMoved,
+  PROTECTION_ADVICE,
+} from '../unprotected.ts';
 import { WHAT_IF } from '../what-if.ts';
-import { TIGHT_PACKING } from './advice.ts';
+import { tightPacking } from './advice.ts';
 import type { Effects, GroupChange, Report, ReportWarning, Risk, StepId } from './format.ts';
 import { failingText } from './resilience.ts';
 import { STEPS, wipingMoves } from './step-rules.ts';
-import { isLikelyMistake, isManifestChange, sameWarnings, someOf } from './wording.ts';
+import { joinedWarnings } from './warning-text.ts';
+import { isLikelyMistake, isManifestChange, someOf } from './wording.ts';
 
 /** Characters for the names in one risk. */
-const NAMES = 30;
+export const NAMES = 30;
 
 /** These describe the cluster or how it was read. They neither harm a plan nor make its figures wrong. */
 const INFORMATIVE = new Set([
@@ -49,7 +56,7 @@ const LACKS = {
   minReadySeconds: 'must wait for a load balancer: externalTrafficPolicy is Local',
 };
 
-export function isSetback({ code }: ReportWarning): boolean {
+export function isSetback({ code }: Pick<ReportWarning, 'code'>): boolean {
   return SETBACKS.has(code);
 }
 
@@ -73,11 +80,21 @@ function ownersOf(moves: readonly Move[]): string[] {
   return [...new Set(moves.map(({ workload }) => ownerKey(workload)))];
 }
 
-type Entry = readonly [code: string, message: string | false, subjects?: string[]];
+type Entry = readonly [
+  code: string,
+  message: string | false,
+  subjects?: string[] | undefined,
+  cause?: string,
+];
 
 /** A risk of some workloads, nodes or groups. Without any, there is none. */
-function concerning(code: string, subjects: string[], worded: (names: string) => string): Entry {
-  return [code, subjects.length > 0 && worded(someOf(subjects, NAMES)), subjects];
+function concerning(
+  code: string,
+  subjects: string[],
+  worded: (names: string) => string,
+  cause = code,
+): Entry {
+  return [code, subjects.length > 0 && worded(someOf(subjects, NAMES)), subjects, cause];
 }
 
 /** Such as `4 pods of media/thumbnails lose their data.` */
@@ -90,13 +107,20 @@ function podsThat(code: string, moves: readonly Move[], one: string, several: st
 }
 
 function from(source: Risk['source'], entries: readonly Entry[]): Risk[] {
-  return entries.flatMap(([code, message, subjects]) =>
-    message ? { code, source, ...(subjects && { subjects }), message } : [],
+  return entries.flatMap(([code, message, subjects, cause = code]) =>
+    message
+      ? { code, ...(cause !== code && { cause }), source, ...(subjects?.length && { subjects }), message }
+      : [],
   );
 }
 
 function entriesOf(warnings: readonly ReportWarning[]): Entry[] {
-  return sameWarnings(warnings, NAMES).map(({ code, message }) => [code, message]);
+  return joinedWarnings(warnings, NAMES).map(({ code, message, subjects, cause }) => [
+    code,
+    message,
+    subjects,
+    cause,
+  ]);
 }
 
 /** The worst first. A warning of a kind that is not listed here counts as a doubt about the input. */
@@ -148,18 +172,8 @@ export function risksOf(
       ),
     ]),
     ...from('plan', [
-      ...(['nodeLoss', 'rollouts', 'scaleUp'] as const).map((part): Entry => {
-        const { before, after } = resilience[part];
-        return [
-          'less-room',
-          after > before &&
-            `Afterwards, ${failingText(resilience, part)}${before > 0 ? `, up from ${before}` : ''}.`,
-        ];
-      }),
-      ...byProtection(movedUnprotected(snapshot.alternatives?.unprotected, plan)).map(([protection, all]) =>
-        concerning('unprotected', all, (names) => `${names} ${LACKS[protection]}.`),
-      ),
-      ['tight-packing', isTight && TIGHT_PACKING],
+      ...lessRoom(resilience, false),
+      ['tight-packing', isTight && tightPacking()],
       ...[...(plan.unmet ?? []), ...(plan.unreached ?? [])].map(({ message }): Entry => ['unmet', message]),
       ...Array.from(SETBACKS, ([code, worded]): Entry => {
         const names = warnings.flatMap((one) => (one.code === code ? (one.workloads ?? one.subject) : []));
@@ -167,7 +181,55 @@ export function risksOf(
       }),
     ]),
     ...from('input', entriesOf(relevant.filter((one) => !isGrave(one) && !isSetback(one)))),
+    // Any rollout does these too.
+    ...from('plan', [
+      ...byProtection(movedUnprotected(snapshot.alternatives?.unprotected, plan)).map(([protection, all]) =>
+        concerning(
+          'unprotected',
+          all,
+          (names) => `${names} ${LACKS[protection]}.`,
+          PROTECTION_ADVICE[protection].code,
+        ),
+      ),
+      ...lessRoom(resilience, true),
+      ...(wipesUnpinned(solved) ? [] : [wiping(solved, ', as in a rollout')]),
+    ]),
   ];
+}
+
+/** @param isAutoscaled selects the events that only wait for an autoscaler, or else the others */
+function lessRoom(resilience: Report['resilience'], isAutoscaled: boolean): Entry[] {
+  return (['nodeLoss', 'rollouts', 'scaleUp'] as const).map((part) => {
+    const { before, after, autoscaled } = resilience[part];
+    return [
+      'less-room',
+      after > before &&
+        (autoscaled === after) === isAutoscaled &&
+        `Afterwards, ${failingText(resilience, part)}${before > 0 ? `, up from ${before}` : ''}.`,
+    ];
+  });
+}
+
+/** Whether the plan may wipe an emptyDir that Restow does not take for scratch space by default. */
+function wipesUnpinned({ request, plan }: Solved): boolean {
+  return (
+    plan.assumptions?.unpin?.includes('empty-dir') === true ||
+    wipingMoves({ ...request.snapshot, warnings: [] }, plan).length > 0
+  );
+}
+
+function wiping({ request: { snapshot }, plan }: Solved, remark = ''): Entry {
+  // An operator's evictable pod may have no emptyDir.
+  const [its, their] = plan.options.restarts === 'evictable' ? ['any', 'any'] : ['its', 'their'];
+  const [code, message, subjects] = podsThat(
+    'empty-dir',
+    wipingMoves(snapshot, plan),
+    `loses ${its} emptyDir data${remark}`,
+    `lose ${their} emptyDir data${remark}`,
+  );
+  if (plan.slots.length === 0 || !hasUnnamed(snapshot.warnings ?? [], 'empty-dir'))
+    return [code, message, subjects];
+  return [code, message ? `At least ${message}` : `Moved pods may lose emptyDir data${remark}.`, subjects];
 }
 
 /** A new group does not count toward an old one's minimum, so `apply` refuses the plan until that is lowered. */
@@ -183,20 +245,10 @@ function lowerMinimums(changes: readonly GroupChange[] = []): Entry {
 
 function harms(solved: Solved): Entry[] {
   const { plan } = solved;
-  const { snapshot } = solved.request;
   const { usesSpot, usesArm } = effectsOf(solved);
-  const wiping = wipingMoves(snapshot, plan);
-  // An operator's evictable pod may have no emptyDir.
-  const whose = plan.options.restarts === 'evictable' ? ['any', 'any'] : ['its', 'their'];
   const stopping = movesOf(plan).filter(({ mode }) => mode === 'recreate');
   return [
-    podsThat('empty-dir', wiping, `loses ${whose[0]} emptyDir data`, `lose ${whose[1]} emptyDir data`),
-    [
-      'empty-dir',
-      hasUnnamed(snapshot.warnings ?? [], 'empty-dir') &&
-        plan.slots.length > 0 &&
-        'Further moved pods may lose emptyDir data.',
-    ],
+    ...(wipesUnpinned(solved) ? [wiping(solved)] : []),
     isReplicatedOnly(plan.options)
       ? podsThat('downtime', stopping, 'restarts', 'restart, one replica of a workload at a time')
       : podsThat('downtime', stopping, 'is briefly down', 'are briefly down'),

@@ -11,6 +11,7 @@ import { counted } from '../../model/values/counted.ts';
 import { ownerKey } from '../rebind.ts';
 import { permittedOffers, type Solve, type Solved } from '../solve-request.ts';
 import type { Step, StepId, StepOptions } from './format.ts';
+import type { KnownNeed } from './needs.ts';
 import { lacksUsage, rightSizeDetails, withFewestChanges } from './right-size.ts';
 
 export interface StepRule {
@@ -21,14 +22,14 @@ export interface StepRule {
   /** The options that the step adds to the request. */
   options(request: PlanRequest): StepOptions;
   /** The missing input, if the step cannot be planned. */
-  lacks?(request: PlanRequest): string | undefined;
+  lacks?(request: PlanRequest): KnownNeed | undefined;
   risk(request: PlanRequest, plan?: Plan): string;
   /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
   isUsed?(request: PlanRequest, plan: Plan): boolean;
   /** Whether the step's risk and requirement hold for a plan, which may be that of another step. Default: `isUsed`. */
   appliesTo?(request: PlanRequest, plan: Plan): boolean;
   /** The change that is needed before `apply` can run the plan. */
-  requires?(plan: Plan): string | undefined;
+  requires?(plan: Plan): KnownNeed | undefined;
   /** Further changes and notes that the step lists, whatever its result. */
   details?(request: PlanRequest): Pick<Step, 'changes' | 'notes'>;
   /** Makes a step that saves ask for less, or returns undefined if it needs nothing. @param before the request and the best plan of the step before */
@@ -48,10 +49,7 @@ export const STEPS: readonly StepRule[] = [
     appliesTo: (_, { opened = [] }) => opened.length > 0,
     risk: (_, plan) =>
       `Pods move to ${plan?.opened?.length ? counted(plan.opened.length, 'new nodes') : 'new nodes'}, whose CPU, network and disks may be slower.`,
-    requires: (plan) =>
-      plan.opened?.length && !isKarpenter(plan)
-        ? 'Create the node groups, or give apply a command that adds a node (--open).'
-        : undefined,
+    requires: (plan) => (plan.opened?.length && !isKarpenter(plan) ? { code: 'node-groups' } : undefined),
   },
   {
     id: 'replicated-restarts',
@@ -81,7 +79,7 @@ export const STEPS: readonly StepRule[] = [
     options: () => ({ rightSize: true }),
     lacks: lacksUsage,
     risk: () => 'Pods restart with lower requests, and have less in hand when load exceeds their history.',
-    requires: () => 'Merge the patches first; -o patches prints them.',
+    requires: () => ({ code: 'patches' }),
     details: rightSizeDetails,
     narrow: withFewestChanges,
   },
@@ -96,7 +94,7 @@ export const STEPS: readonly StepRule[] = [
         ? undefined
         : lacksOffers(request, 'spot', 'spot prices'),
     risk: () => 'The cloud can reclaim spot nodes within minutes, and their prices vary.',
-    requires: () => 'Annotate the workloads that move to spot nodes with restow.dev/spot: "true".',
+    requires: () => ({ code: 'spot-annotation' }),
   },
   {
     id: 'arm',
@@ -112,12 +110,10 @@ export const STEPS: readonly StepRule[] = [
       const hasArm = permittedOffers(request.snapshot, { catalog: true }).some(
         ({ pool }) => pool.labels?.['kubernetes.io/arch'] === 'arm64',
       );
-      return lacking && hasArm
-        ? 'Arm types are already offered to the groups that run them. Allow arm64 in the other groups to plan it there.'
-        : lacking;
+      return lacking && hasArm ? { code: 'arm-groups' } : lacking;
     },
     risk: () => 'An image without an arm64 build does not start.',
-    requires: () => 'Build the images for arm64, and allow both architectures in their node affinity.',
+    requires: () => ({ code: 'arm-images' }),
   },
 ];
 
@@ -136,15 +132,15 @@ export function isKarpenter({ options }: Plan): boolean {
   return options.openable?.every(({ labels = {} }) => NODE_POOL in labels) ?? false;
 }
 
-function lacksOffers({ snapshot, options }: PlanRequest, kind: string, what: string): string | undefined {
+function lacksOffers({ snapshot, options }: PlanRequest, kind: string, what: string): KnownNeed | undefined {
   const { alternatives } = snapshot;
   if (kind === 'standard' && options.openable?.length) return undefined;
-  if (!alternatives) return `List ${what} in the option openable, or plan from a Kubernetes dump.`;
+  if (!alternatives) return { code: 'openable', subject: what };
   if (permittedOffers(snapshot, { spot: true, arm: true }).some((offer) => offer.kind === kind))
     return undefined;
   const note = kind === 'standard' ? alternatives.notes?.[0] : undefined;
-  if (note) return `Supply a catalog (--catalog FILE). ${note}`;
-  return `Supply a catalog with ${what} that the node groups can launch (--catalog FILE).`;
+  if (note) return { code: 'catalog', subject: note };
+  return { code: 'catalog-types', subject: what };
 }
 
 function losesScratch({ workloads }: Snapshot, plan?: Plan): boolean {

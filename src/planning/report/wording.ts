@@ -15,6 +15,7 @@ import type {
   RequestChange,
   Utilization,
 } from './format.ts';
+import { type Reader, settingNames } from './setting-names.ts';
 
 export const HOURS_PER_MONTH = 730;
 
@@ -98,14 +99,15 @@ export function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-/** As many names as fit in the given characters. */
-export function someOf(names: readonly string[], characters = 120): string {
+/** As many names as fit in the given characters. @param unnamed how many more there are */
+export function someOf(names: readonly string[], characters = 120, unnamed = 0): string {
   let length = 0;
   const shown = names.filter((name, i) => {
     length += name.length + 2;
     return i === 0 || length <= characters;
   });
-  return shown.join(', ') + (shown.length < names.length ? ` and ${names.length - shown.length} more` : '');
+  const rest = names.length - shown.length + unnamed;
+  return shown.join(', ') + (rest > 0 ? ` and ${rest} more` : '');
 }
 
 /** Views print a headline as it is, so a name in one keeps only the characters that Kubernetes allows. */
@@ -157,7 +159,10 @@ const LIMITS: Readonly<Record<string, string>> = {
   budgets: 'the disruption budget per slot',
 };
 
-export function status({ status, objective, binding, options, cost, violations = [] }: Plan): string {
+export function status(
+  { status, objective, binding, options, cost, violations = [] }: Plan,
+  reader?: Reader,
+): string {
   if (violations.length > 0) return `infeasible: ${counted(violations.length, 'broken rules')}`;
   const open = objective.levels.find(({ gap }) => Number(gap) > 0);
   if (options.makeRoom)
@@ -174,7 +179,7 @@ export function status({ status, objective, binding, options, cost, violations =
   const alpha = options.objective.kind === 'weighted' ? options.objective.alpha : '0';
   const price =
     Number(alpha) > 0
-      ? `, if a move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (--alpha)`
+      ? `, if a move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (${settingNames(reader, '--alpha')})`
       : '';
   return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and movable pods${price}${limits && `; limited by ${limits}`}`;
 }
@@ -261,27 +266,6 @@ export function isLikelyMistake({ code }: { readonly code: string }): boolean {
   return ['unknown-resource', 'tiny-discount', 'tiny-request', 'implausible-amount'].includes(code);
 }
 
-/**
- * Joins the warnings that differ only in their subject, with which their messages begin.
- * @param characters for the subjects of one message
- */
-export function sameWarnings(warnings: readonly ReportWarning[], characters: number): ReportWarning[] {
-  const meaningOf = ({ subject, message }: ReportWarning): string | undefined =>
-    message.startsWith(subject)
-      ? /^(?: \(.*?\)(?=: ))?([: ].*)/s.exec(message.slice(subject.length))?.[1]
-      : undefined;
-  const groups = Map.groupBy(warnings, (each) => `${each.code} ${meaningOf(each) ?? each.message}`);
-  return Array.from(groups.values(), (group) => {
-    const subjects = [...new Set(group.map(({ subject }) => subject))];
-    const meaning = meaningOf(group[0]);
-    if (subjects.length === 1 || !meaning) return group[0];
-    const message = meaning.startsWith(':')
-      ? someOf(subjects, characters) + meaning
-      : `${group[0].message} Likewise ${someOf(subjects.slice(1), characters)}.`;
-    return { ...group[0], message };
-  });
-}
-
 /** One line for each workload with pending pods. @param characters for the names of nodes */
 export function pendingLines({ room }: Plan, characters = 200): string[] {
   const nameOf = ({ workload, surge }: { workload: string; surge?: boolean | undefined }): string =>
@@ -300,23 +284,6 @@ export function pendingLines({ room }: Plan, characters = 200): string[] {
 /** What added manifests change. The report has it among its warnings, but it is no cause for concern. */
 export function isManifestChange({ code, subject }: ReportWarning): boolean {
   return code === WHAT_IF && subject === CHANGE;
-}
-
-/** The lists that the views show last, without the empty ones. */
-export function findingsOf({ plan, warnings }: Report): { title: string; messages: string[] }[] {
-  return Object.entries({
-    'Rules this plan breaks': plan.violations ?? [],
-    'Unmet demands': [...(plan.unmet ?? []), ...(plan.unreached ?? [])],
-    Warnings: warnings.filter((each) => !isManifestChange(each)),
-    'What the manifests change': warnings.filter(isManifestChange),
-    'Rules already broken': plan.inherited,
-    'Pending pods': pendingLines(plan).map((message) => ({ message })),
-    'Pending pods that would fit': ((!plan.room && plan.wouldFit) || []).map(({ workload, node }) => ({
-      message: `${workload} on ${node}`,
-    })),
-  })
-    .map(([title, entries]) => ({ title, messages: [...new Set(entries.map(({ message }) => message))] }))
-    .filter(({ messages }) => messages.length > 0);
 }
 
 type Sides = Record<'before' | 'after', Utilization>;

@@ -53,7 +53,7 @@ export function rightSizingOf(
   snapshot: Snapshot,
   index: ObjectIndex,
   usage: UsageByOwner,
-  warn: (subject: string, message: string) => void = () => {},
+  warn: (subject: string, message: string, workloads?: string[]) => void = () => {},
 ): RightSizing | undefined {
   const recommendations = new Recommendations(index, usage);
   const { unmatched, strays, unitless } = recommendations;
@@ -92,11 +92,8 @@ export function rightSizingOf(
       'oom-kills',
       `No memory is lowered for ${list(unseen)}, because nothing shows whether they were OOM-killed. Run KRR with --use-oomkill-data, or let Prometheus scrape kube-state-metrics.`,
     );
-  if (unsure.length > 0)
-    warn(
-      'history',
-      `The length of the history behind the lower requests of ${list(unsure)} is unknown, and may be a few hours. Check that it covers ${MIN_HISTORY_DAYS} days, or plan with --prometheus URL.`,
-    );
+  const doubted = [...new Set(unsure)].sort();
+  if (doubted.length > 0) warn('history', unknownHistoryText(doubted, '--prometheus URL'), doubted);
   return {
     resizes,
     peaks: candidates.flatMap((candidate) => {
@@ -338,4 +335,9 @@ function unitsIn(amounts: unknown, resource: Resource): bigint | undefined {
 
 function quantityText(resource: Resource, units: bigint): string {
   return resource === 'memory' && units % MIB === 0n ? `${units / MIB}Mi` : formatUnits(resource, units);
+}
+
+/** @param setting the reader's name for the address of Prometheus */
+export function unknownHistoryText(workloads: readonly string[], setting: string): string {
+  return `The length of the history behind the lower requests of ${someOf(workloads, 100)} is unknown, and may be a few hours. Check that it covers ${MIN_HISTORY_DAYS} days, or plan with ${setting}.`;
 }

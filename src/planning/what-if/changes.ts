@@ -71,6 +71,7 @@ export function changesOf(manifest: JsonRecord, objects: Objects): Change[] | un
     return operated?.map((each) => operatedChange(manifest, each, operated.length, objects));
   const pods = objects.podsOf(key).filter(isLive);
   const replicas = replicasOf(manifest, objects);
+  if (replicas === undefined) return undefined;
   const isSame = oldTemplate !== undefined && isSameRevision(oldTemplate, template);
   const running = pods.filter(isBound).length;
   const kept =
@@ -114,20 +115,26 @@ function wholeNumber(count: unknown, key: string): number {
   throw new ReadError(`${key}: the number of replicas is not a whole number`);
 }
 
-/** A manifest without a count keeps the present one. An autoscaler restores today's count, within its limits. */
-function replicasOf(manifest: JsonRecord, objects: Objects): number {
+/**
+ * A manifest without a count keeps the present one. An autoscaler restores today's count, within its limits.
+ * @returns undefined for a custom resource that states no count, because only its operator knows the default
+ */
+function replicasOf(manifest: JsonRecord, objects: Objects): number | undefined {
   const key = keyOf(manifest);
   const spec = recordAt(manifest, 'spec');
   const { replicas, parallelism, completions, suspend } = spec;
   const custom = COUNT_FIELDS.map((field) => spec[field]).find((each) => typeof each === 'number');
   const present = recordAt(objects.today(key), 'spec')['replicas'];
-  const count = wholeNumber(replicas ?? parallelism ?? custom ?? present ?? 1, key);
+  const stated = replicas ?? parallelism ?? custom ?? present;
+  const count = wholeNumber(stated ?? 1, key);
   const [hpa, keda] = ['HorizontalPodAutoscaler', 'ScaledObject'].map((kind) =>
     objects.all(kind, namespaceOf(manifest)).find((scaler) => {
       const { kind: target = 'Deployment', name } = recordAt(scaler, 'spec', 'scaleTargetRef');
       return target === manifest['kind'] && name === metadataOf(manifest)['name'];
     }),
   );
+  const hasDefault = WORKLOAD_KINDS.test(String(manifest['kind'])) || manifest['kind'] === 'Rollout';
+  if (stated === undefined && !hasDefault && !hpa && !keda) return undefined;
   // Zero replicas switch an HPA off, but not KEDA.
   if (!keda && (!hpa || count === 0)) return suspend ? 0 : Math.min(count, Number(completions) || Infinity);
   const { minReplicas, maxReplicas, minReplicaCount, maxReplicaCount } = recordAt(keda ?? hpa, 'spec');

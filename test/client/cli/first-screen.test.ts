@@ -93,16 +93,15 @@ test('data loss and downtime come before what only makes the cluster tighter', a
   expect(text).toContain(`Caution ${risks[0].message} Caution ${risks[1].message}`);
 });
 
-test('only warnings with the same meaning are joined', () => {
-  const warning = (subject: string, text: string) => ({ code: 'x', subject, message: subject + text });
-  expect(
-    condensed([
-      warning('a', ' (p, q): Lost.'),
-      warning('b', ': Lost.'),
-      warning('c', ': Kept.'),
-      warning('d', ' is new.'),
-    ]),
-  ).toEqual(['a, b: Lost.', 'c: Kept.', 'd is new.']);
+test('only warnings with the same cause are joined', () => {
+  const warning = (code: string, subject: string) => ({ code, subject, message: `${subject} is odd.` });
+  const codes = ['owner-cycle', 'owner-cycle', 'x', 'x', 'input', 'input'];
+  expect(condensed(codes.map((code, i) => warning(code, 'abcdef'[i])))).toEqual([
+    'a, b: Its ownerReferences form a cycle.',
+    'c is odd. Likewise d.',
+    'e is odd.',
+    'f is odd.',
+  ]);
 });
 
 test('a kind that the cluster lacks is no warning, unless the dump may have left it out', async () => {

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { counted } from '../../../src/model/values/counted.ts';
 import { blockerText } from '../../../src/planning/report/blockers.ts';
 import type { Report, ReportNode, ReportPod, Size } from '../../../src/planning/report/format.ts';
-import { monthlyAmount, sentence } from '../../../src/planning/report/wording.ts';
+import { monthlyAmount } from '../../../src/planning/report/wording.ts';
 import { amount, number } from '../ui/format.ts';
 import { List, Table } from '../ui/parts.tsx';
 import { loadAt, RESOURCES } from './load.ts';
@@ -94,7 +94,7 @@ export function NodePanel({
         }}
       />
       <h3>{headingOf(node, report)}</h3>
-      {node.reason && <p>{node.reason.startsWith('it ') ? sentence(node.reason) : `${node.reason}.`}</p>}
+      {node.reason && <p>It stays because {node.reason}.</p>}
       {!node.reason && arriving > 0 && <p>It receives {counted(arriving, 'pods')} from other nodes.</p>}
       {node.outcome === 'kept' && (
         <>

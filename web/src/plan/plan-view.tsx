@@ -1,9 +1,9 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { blockerText, subjectsOf } from '../../../src/planning/report/blockers.ts';
+import { findingsOf } from '../../../src/planning/report/findings.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import {
-  findingsOf,
   groupTitle,
   roughly,
   someOf,

@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Report, RequestChange, Step } from '../../../src/planning/report/format.ts';
-import { inWordsOf } from '../../../src/planning/report/reader.ts';
+import { needsFields } from '../../../src/planning/report/needs.ts';
+import { settingNames } from '../../../src/planning/report/setting-names.ts';
 import { addedBy, fruitlessText } from '../../../src/planning/report/steps.ts';
 import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
 import { Card, List } from '../ui/parts.tsx';
@@ -23,7 +24,8 @@ export function Steps({
   status,
 }: StepsProps & { report: Report }): JSX.Element | null {
   const { steps, currency, monthlyBill, reader } = report;
-  const [first, ...further] = soFar ?? steps;
+  const [first, ...further] =
+    soFar?.map((step) => ({ ...step, ...needsFields(step.needs ?? [], reader) })) ?? steps;
   if (further.length === 0 && !status) return null;
   const unplanned = further.filter((step) => step.status === 'needs-data');
   const today = Number(monthlyBill.before);
@@ -45,8 +47,7 @@ export function Steps({
           </span>
           {step !== first && (
             <span class="muted">
-              {risk} {requires && inWordsOf(reader, requires)}{' '}
-              {reader !== 'page' && <code>{inWordsOf(reader, flags.join(' '))}</code>}
+              {risk} {requires} {reader !== 'page' && <code>{settingNames(reader, ...flags)}</code>}
             </span>
           )}
           {step.changes && <RequestChanges changes={step.changes} />}
@@ -68,9 +69,9 @@ export function Steps({
         </p>
       )}
       {status}
-      {fruitlessText(further).map((text) => (
+      {fruitlessText(further, reader).map((text) => (
         <p key={text} class="muted">
-          {inWordsOf(reader, text)}.
+          {text}.
         </p>
       ))}
       {unplanned.length > 0 && (
@@ -78,8 +79,8 @@ export function Steps({
           <summary>Steps that need more data ({unplanned.length})</summary>
           <List
             initial={unplanned.length}
-            items={unplanned.map(({ title, requires, notes = [] }) =>
-              inWordsOf(reader, `${title}: ${[requires, ...notes].join(' ')}`),
+            items={unplanned.map(
+              ({ title, requires, notes = [] }) => `${title}: ${[requires, ...notes].join(' ')}`,
             )}
           />
         </details>

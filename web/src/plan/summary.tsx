@@ -1,20 +1,17 @@
 import type { ComponentChild, JSX } from 'preact';
 import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import { counted } from '../../../src/model/values/counted.ts';
-import type { Report, Risk } from '../../../src/planning/report/format.ts';
-import { inWordsOf } from '../../../src/planning/report/reader.ts';
+import { findingsOf, type RiskEntry, riskEntries } from '../../../src/planning/report/findings.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
 import { existingFaults } from '../../../src/planning/report/resilience.ts';
 import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
-import {
-  assumptionsOf,
-  change,
-  findingsOf,
-  otherShares,
-  statedResources,
-} from '../../../src/planning/report/wording.ts';
+import { assumptionsOf, change, otherShares, statedResources } from '../../../src/planning/report/wording.ts';
 import { amount, gapOf, number } from '../ui/format.ts';
 import { List, Stat } from '../ui/parts.tsx';
 import { BeforeAfter } from './before-after.tsx';
+
+/** Whoever approves a plan sees its risks without a click. */
+const RISKS_BEFORE_APPROVAL = 15;
 
 /** What only the live page has. */
 export interface SummaryProps {
@@ -23,13 +20,13 @@ export interface SummaryProps {
   onMakeRoom?: (offer: NonNullable<Report['roomOffer']>) => void;
 }
 
-/** A message that names only some of its subjects opens to show all. */
-function riskItem({ message, subjects = [] }: Risk): ComponentChild {
-  if (subjects.length < 2 || subjects.every((name) => message.includes(name))) return message;
+/** A risk opens to show its remedy and all its subjects. */
+function riskItem({ message, detail }: RiskEntry): ComponentChild {
+  if (detail === message) return message;
   return (
     <details>
       <summary>{message}</summary>
-      {subjects.join(', ')}
+      {detail}
     </details>
   );
 }
@@ -37,7 +34,7 @@ function riskItem({ message, subjects = [] }: Risk): ComponentChild {
 export function Summary({ report, hidesNext, onMakeRoom }: SummaryProps & { report: Report }): JSX.Element {
   const { headline, plan, facts, next, roomOffer, reader } = report;
   // A report of an earlier release has only caveats.
-  const risks = report.risks?.map(riskItem) ?? report.caveats;
+  const risks = report.risks ? riskEntries(report).map(riskItem) : report.caveats;
   const assumptions = report.risks ? assumptionsOf(plan) : [];
   const faults = existingFaults(report);
   return (
@@ -48,7 +45,7 @@ export function Summary({ report, hidesNext, onMakeRoom }: SummaryProps & { repo
         <h3>Risks</h3>
         {risks.length > 0 ? (
           <div class="notice">
-            <List items={risks} initial={3} />
+            <List items={risks} initial={hidesNext ? RISKS_BEFORE_APPROVAL : 3} />
           </div>
         ) : (
           <p class="muted">None found.</p>
@@ -60,10 +57,7 @@ export function Summary({ report, hidesNext, onMakeRoom }: SummaryProps & { repo
         {faults.length > 0 && <p class="muted">Already wrong: {faults.join('; ')}.</p>}
         {roomOffer && (
           <p class="row">
-            {reader === 'page'
-              ? `A plan can make ${offeredRoom(roomOffer)}`
-              : inWordsOf(reader, roomOfferText(report))}
-            .
+            {reader === 'page' ? `A plan can make ${offeredRoom(roomOffer)}` : roomOfferText(report)}.
             {onMakeRoom && (
               <button type="button" onClick={() => onMakeRoom(roomOffer)}>
                 Make room

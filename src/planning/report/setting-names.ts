@@ -1,0 +1,51 @@
+/** What the command, the page and the agent call a setting. Every sentence that names one asks here. */
+import type { Report } from './format.ts';
+
+export type Reader = NonNullable<Report['reader']>;
+
+/** By flag: its control on the page, and its key in the agent's config. `$` is the flag's value. */
+const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
+  '--allow-recreate': { page: '"Allow downtime"', agent: 'policy.allowRecreate: true' },
+  '--alpha': { page: '"Goal"', agent: 'planning.alpha' },
+  '--alpha $': { page: '"Lowest cost"', agent: 'planning.alpha: $' },
+  '--arm': { page: '"Arm nodes"', agent: 'planning.arm: true' },
+  '--catalog': { page: '"Cheaper instance types"', agent: 'catalog: true' },
+  '--catalog FILE': { page: 'a file with "catalog" in its name', agent: 'prices' },
+  '--headroom': { page: 'the option headroom', agent: 'planning.headroom' },
+  '--ignore-pending': { page: 'the option keepRoom: false', agent: 'planning.keepRoom: false' },
+  '--keep': { page: '"Plan with this node kept"', agent: 'planning.keep' },
+  '--make-room': { page: '"Make room"', agent: 'policy.makeRoom: true' },
+  '--open': { page: 'restow apply --open', agent: 'karpenter.enabled' },
+  '--preference-price': { page: 'preferencePrice', agent: 'planning.preferencePrice' },
+  '--preference-price $': { page: 'the option preferencePrice: $', agent: 'planning.preferencePrice: $' },
+  '--prometheus URL': { page: 'Prometheus, through the command', agent: 'prometheus' },
+  '--reserve none': { page: 'the option reserve: none', agent: 'policy.reserve: none' },
+  // Both make room for rollouts by themselves.
+  '--reserve rollouts': { page: '', agent: '' },
+  '--restarts $': { page: '"Restart replicated workloads"', agent: 'policy.restarts: $' },
+  '--restarts evictable': {
+    page: '"Also those with scratch data or an operator"',
+    agent: 'policy.restarts: evictable',
+  },
+  '--right-size': { page: '"Lower requests"', agent: 'the patches' },
+  '--spot': { page: '"Spot nodes"', agent: 'planning.spot: true' },
+  '--types-per-group $': { page: 'the option typesPerGroup: $', agent: 'planning.typesPerGroup: $' },
+  '--unpin $': { page: '"Unpin $"', agent: 'planning.unpin: [$]' },
+  '--work-limit': { page: '"Search effort"', agent: 'policy.workLimit' },
+  '-o patches': { page: '"Requests to lower"', agent: 'restow plan -o patches' },
+};
+
+/** The reader's names for these arguments of `restow plan`. Without a reader, they are the arguments themselves. */
+export function settingNames(reader: Reader | undefined, ...words: readonly string[]): string {
+  if (!reader) return words.join(' ');
+  return words
+    .flatMap((flag, i) => {
+      if (!flag.startsWith('-')) return [];
+      const value = words[i + 1]?.startsWith('-') ? undefined : words[i + 1];
+      if (value === undefined) return SETTINGS[flag]?.[reader] ?? flag;
+      const names = SETTINGS[`${flag} ${value}`] ?? SETTINGS[`${flag} $`];
+      return names?.[reader].replace('$', () => value) ?? `${flag} ${value}`;
+    })
+    .filter(Boolean)
+    .join(', ');
+}

@@ -1,0 +1,60 @@
+import { counted } from '../../model/values/counted.ts';
+import { RIGHT_SIZED } from '../right-sizing/resized.ts';
+import { isProtectionWarning } from '../unprotected.ts';
+import { tightPacking } from './advice.ts';
+import type { Report } from './format.ts';
+import { freeMixText } from './free-mix.ts';
+import { moreMovesText } from './move-price.ts';
+import { reserveCostText, resilienceText } from './resilience.ts';
+import { gpuText, roomOfferText } from './room.ts';
+import { assumptionsOf, details, isLikelyMistake, sentence, status } from './wording.ts';
+
+/** `warnings` has all of them. */
+const MISTAKES_IN_CAVEATS = 5;
+
+type Figures = Omit<Report, 'headline' | 'facts' | 'caveats'>;
+
+export function factsOf(report: Figures): string[] {
+  const { plan, resilience, cluster, reader, roomOffer } = report;
+  const [cost, gpus] = [reserveCostText(report), gpuText(cluster)];
+  return [
+    status(plan, reader),
+    ...(plan.stoppedBy === 'stopped' ? ['the search was stopped; this is its best plan'] : []),
+    ...details(plan).map(([label, text]) => `${label}: ${text}`),
+    gpus && `GPUs: ${gpus}`,
+    plan.options.makeRoom ? '' : resilienceText(resilience),
+    cost && `the reserve ${cost}`,
+    moreMovesText(report),
+    freeMixText(report),
+  ]
+    .filter(Boolean)
+    .map(sentence)
+    .concat(roomOffer ? `${roomOfferText(report)}.` : []);
+}
+
+export function caveatsOf({ plan, nodes, warnings, risks = [], reader }: Figures): string[] {
+  const unpriced = nodes.filter(({ pricePerHour }) => pricePerHour === undefined).length;
+  const { violations = [], unmet = [], unreached = [] } = plan;
+  const unprotected = new Set(warnings.filter(isProtectionWarning).map(({ subject }) => subject));
+  const missed = unmet.length + unreached.length;
+  return [
+    violations.length > 0 && `This plan breaks ${counted(violations.length, 'rules')}. Do not apply it.`,
+    ...warnings
+      .filter(isLikelyMistake)
+      .slice(0, MISTAKES_IN_CAVEATS)
+      .map(({ message }) => message),
+    unprotected.size > 0 &&
+      `Moving ${counted(unprotected.size, 'workloads')} can lose requests, as a rollout would. The warnings have the lines to add.`,
+    missed > 0 && `This plan leaves ${counted(missed, 'demands')} unmet.`,
+    warnings.some(({ code }) => code === 'partial-dump') &&
+      'The dump looks partial, so do not remove nodes yet. Plan from a full dump or the cluster.',
+    warnings.find(({ code }) => code === RIGHT_SIZED)?.message,
+    warnings.some(({ code }) => code === 'unknown-traffic-cost') &&
+      'The cost of some traffic is unknown, and may exceed the saving.',
+    unpriced > 0 &&
+      `No price for ${counted(unpriced, 'nodes')}. Such nodes count as free, so the plan may fill them.`,
+    ...assumptionsOf(plan),
+    risks.some(({ code }) => code === 'tight-packing') && tightPacking(reader),
+    risks.find(({ code }) => code === 'abridged')?.message,
+  ].filter((text) => typeof text === 'string');
+}

@@ -1,0 +1,125 @@
+/** Words warnings from their causes and subjects, with one sentence for all warnings of a cause. */
+
+import { meaningOf, SNAPSHOT_WARNING_CODES, UNPIN_ADVICE } from '../../kubernetes/warnings.ts';
+import { withCause } from '../older-files.ts';
+import { unknownHistoryText } from '../right-sizing/resizes.ts';
+import { PROTECTION_ADVICE } from '../unprotected.ts';
+import { MANUAL_MOVE } from '../unsupported.ts';
+import type { ReportWarning } from './format.ts';
+import { type Reader, settingNames } from './setting-names.ts';
+import { isLikelyMistake, someOf } from './wording.ts';
+
+type Facts = Omit<ReportWarning, 'message'>;
+type Wording = (warning: Facts, named: (...words: string[]) => string) => string | undefined;
+
+/** The warnings that advise a setting, by code. One of an earlier release may lack the facts, and gives undefined. */
+const ADVISING = new Map<string, Wording>([
+  [
+    'spread-lost',
+    ({ subject, figures }, named) =>
+      `The plan gives up a soft spread or a preferred pod affinity term of ${subject}. To pay for keeping them, use ${figures ? `a higher ${named('--preference-price')}` : named('--preference-price', '0.0001')}.`,
+  ],
+  [
+    'memory-limits',
+    ({ figures }, named) =>
+      figures &&
+      `Memory limits rise from at most ${figures['before']}% of a node to ${figures['after']}%, so pods that use them may be evicted. Raise the requests, or keep memory free with ${named('--headroom')}.`,
+  ],
+  [
+    'uneven-zones',
+    ({ subject, figures }, named) => {
+      const counts = Object.entries(figures ?? {}).map(([zone, count]) => `${count} in ${zone}`);
+      return (
+        figures &&
+        `The node group ${subject} is left with ${counts.join(', ')}. The cloud may rebalance it by replacing nodes. Avoid that with ${named('--keep')}.`
+      );
+    },
+  ],
+  [
+    'usage-history',
+    ({ workloads }, named) => workloads && unknownHistoryText(workloads, named('--prometheus', 'URL')),
+  ],
+]);
+
+export function namesSetting({ code }: Facts): boolean {
+  return ADVISING.has(code) || UNPIN_ADVICE.has(code);
+}
+
+/** The warning with the reader's name for the setting that it advises. Any other warning keeps its message. */
+export function warningFor(reader: Reader | undefined, warning: Facts & { message?: string }): ReportWarning {
+  const { code, subject, message = '' } = warning;
+  const worded = UNPIN_ADVICE.has(code)
+    ? `${subject}: ${sharedText(code, reader)}`
+    : ADVISING.get(code)?.(warning, (...words) => settingNames(reader, ...words));
+  return { ...warning, message: worded ?? message };
+}
+
+const SHARED = new Map<string, string>([
+  ...Object.values(PROTECTION_ADVICE).map(({ code, risk, remedy }) => [code, `${risk}. ${remedy}`] as const),
+  ['manual-move', MANUAL_MOVE],
+]);
+
+/** What holds for every subject of a cause. */
+function sharedText(cause: string, reader?: Reader): string | undefined {
+  const code = SNAPSHOT_WARNING_CODES.find((each) => each === cause);
+  return code ? meaningOf(code, (pin) => settingNames(reader, '--unpin', pin)) : SHARED.get(cause);
+}
+
+/** Under these codes, each message has a cause or a correction of its own. */
+const MIXED = new Set([
+  ...[
+    'input',
+    'skipped-file',
+    'catalog',
+    'conversion',
+    'what-if',
+    'unsupported',
+    'estimated-prices',
+    'no-stress',
+  ],
+  ...[
+    'no-bandwidth',
+    'unknown-traffic-cost',
+    'unused-traffic-price',
+    'uncertain-coverage',
+    'unmatched-commitment',
+  ],
+]);
+
+export function isMixed(cause: string): boolean {
+  return MIXED.has(cause) || isLikelyMistake({ code: cause });
+}
+
+export interface JoinedWarning {
+  readonly code: string;
+  readonly cause: string;
+  readonly subjects: string[];
+  readonly message: string;
+}
+
+/** One warning for each cause, in the order of the first. @param characters for the subjects of one message */
+export function joinedWarnings(
+  warnings: readonly ReportWarning[],
+  characters: number,
+  reader?: Reader,
+): JoinedWarning[] {
+  const groups = Map.groupBy(warnings.map(withCause), ({ cause, message }) =>
+    isMixed(cause) ? `${cause} ${message}` : cause,
+  );
+  return Array.from(groups.values(), (group) => {
+    const [{ code, cause, message }] = group;
+    if (isMixed(cause)) return { code, cause, subjects: [], message };
+    const named = group.filter(({ omitted }) => !omitted);
+    const subjects = [...new Set(named.map(({ group: title, subject }) => title ?? subject))];
+    const omitted = group.reduce((sum, each) => sum + (each.omitted ?? 0), 0);
+    if (subjects.length < 2) return { code, cause, subjects, message };
+    const shared = sharedText(cause, reader);
+    const names = someOf(subjects.slice(shared ? 0 : 1), characters, omitted);
+    return {
+      code,
+      cause,
+      subjects,
+      message: shared ? `${names}: ${shared}` : `${message} Likewise ${names}.`,
+    };
+  });
+}
