@@ -1,6 +1,7 @@
 import type { STRATEGY_CHOICES } from '../model/options.ts';
 import type { Problem } from '../model/problem.ts';
 import { pipeline } from './auto/pipeline.ts';
+import { withSmallerCatalogFirst } from './auto/smaller-catalog.ts';
 import { recreate } from './baselines/recreate.ts';
 import { rollingUpdate } from './baselines/rolling-update.ts';
 import { exact } from './exact/exact.ts';
@@ -39,6 +40,9 @@ const BY_NAME: Record<Exclude<(typeof STRATEGY_CHOICES)[number], 'auto'>, Strate
 
 export const STRATEGIES: readonly Strategy[] = Object.values(BY_NAME);
 
-export function strategyFor(choice: (typeof STRATEGY_CHOICES)[number], _problem?: Problem): Strategy {
-  return choice === 'auto' ? pipeline : BY_NAME[choice];
+export function strategyFor(choice: (typeof STRATEGY_CHOICES)[number], problem?: Problem): Strategy {
+  if (choice === 'auto') return pipeline;
+  const strategy = BY_NAME[choice];
+  const needsHelp = problem?.ceilings?.length && [search, exact, ilp].includes(strategy);
+  return needsHelp ? withSmallerCatalogFirst(strategy) : strategy;
 }

@@ -1,2 +1,2 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+fe28ca40ee4d';
+export const SOLVER_VERSION = '0.3.0+511a8728f8cc';

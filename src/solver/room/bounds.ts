@@ -51,7 +51,7 @@ export class RoomBounds {
         room.release[group * room.resources + resource] - room.demand[w * room.resources + resource];
       return problem.groupMovable[group] * problem.groupCount[group] * Math.max(0, less);
     });
-    const total = sum(amounts) + sum(shrinkage);
+    const total = sum(amounts) - beyondCeilings(problem, amounts) + sum(shrinkage);
     this.#pools.set(`${resource} ${withNew}`, total);
     return total;
   }
@@ -185,6 +185,25 @@ export class RoomBounds {
     const moves = gained.findIndex((weight) => weight >= need);
     return moves < 0 ? enough : moves;
   }
+}
+
+/** How much of these amounts per node no plan can use, because the limits of node groups do not allow all new nodes. */
+function beyondCeilings({ ceilings = [], unlisted }: RoomProblem, amounts: readonly number[]): number {
+  const perNode = amounts.map((amount, node) => amount / (1 + (unlisted?.[node] ?? 0)));
+  const cuts = ceilings.map(({ weight, most }) => {
+    const nodes = [...weight.keys()].filter((node) => weight[node] > 0);
+    const rate = nodes.reduce((best, node) => Math.max(best, perNode[node] / weight[node]), 0);
+    return { nodes, amount: sum(nodes.map((node) => amounts[node])) - Math.ceil(rate * most) };
+  });
+  // The limits of one group concern the same nodes, so only the tightest counts.
+  const counted = new Set<number>();
+  let total = 0;
+  for (const { nodes, amount } of cuts.sort((a, b) => b.amount - a.amount)) {
+    if (amount <= 0 || nodes.some((node) => counted.has(node))) continue;
+    for (const node of nodes) counted.add(node);
+    total += amount;
+  }
+  return total;
 }
 
 /** An upper bound on the weight of the items that fit into an amount, each any number of times. */

@@ -14,6 +14,9 @@ const PASSES = { most: 12, share: 0.08 };
 /** Nodes that are tried for one pod: in all, and after one has succeeded. */
 const TRIED = { most: 200, afterSuccess: 8 };
 
+/** In a pass with a favourite type, other new nodes count this many times their price. */
+const MARKUP = 16;
+
 /** Lower bounds for the plans that place no fewer pods. */
 export interface RoomProof {
   readonly unmet: number;
@@ -63,6 +66,8 @@ class RoomSearch {
   #best: Found;
   /** The pods that the current pass has yet to try. */
   #waiting: PendingPods[] = [];
+  /** The price of the type that the current pass prefers. */
+  #favourite: number | undefined;
 
   constructor(bounds: RoomBounds, workLimit: number) {
     this.layout = new Layout(bounds.start.problem);
@@ -83,10 +88,14 @@ class RoomSearch {
     const [start, share] = [layout.work, PASSES.share * this.#workLimit];
     this.#workLimit += start;
     let proof: Bound | undefined;
-    for (let pass = 0; pass < PASSES.most && (!proof || layout.work - start < share); pass++) {
+    // Each favourite gets a pass with the smallest pods first, and one with the largest.
+    const favourites = this.#limitedPrices().flatMap((price) => [price, price]);
+    const passes = PASSES.most + favourites.length;
+    for (let pass = 0; pass < passes && (!proof || layout.work - start < share); pass++) {
+      this.#favourite = favourites[pass - 2];
       const gangs = gangsOf(this.#bounds, pass % 2 === 0 ? 1 : -1);
       this.#waiting = gangs.flat().reverse();
-      placeGangs(layout, gangs, (pod) => this.#place(pod, pass < 2 ? 0 : 1));
+      placeGangs(layout, gangs, (pod) => this.#place(pod, pass < 2 + favourites.length ? 0 : 1));
       this.#dropNeedlessMoves();
       const isBetter = this.#offer();
       // Among equal plans the search's is preferred, since it leaves more room for further pods.
@@ -190,11 +199,12 @@ class RoomSearch {
     const together = [...layout.places.filter(isBeside).map((place) => place.pod), pod];
     if (this.#bounds.scarceResource(together, () => 1) >= 0) return false;
     const candidates = [...pod.allowed.keys()]
-      .filter((node) => pod.allowed[node] && !layout.isSurplus(node))
+      .filter((node) => pod.allowed[node] && !layout.isSurplus(node) && layout.isWithinLimits(node))
       .map((node) => {
         const least = leastEvictions(layout, pod.template, node);
         const [opens, whole] = [layout.opens(node), layout.priceOfOpening(node)];
-        const price = whole > 0 && Number.isFinite(least) ? whole * this.#shareOfNode(pod, node) : 0;
+        const price =
+          whole > 0 && Number.isFinite(least) ? whole * this.#shareOfNode(pod, node) * this.#markup(node) : 0;
         const tie = least === 0 ? this.#fill(pod, node) - 1 : -this.#fill(pod, node);
         return {
           node,
@@ -244,6 +254,18 @@ class RoomSearch {
     return false;
   }
 
+  /** Under a limit, the cheapest type for one pod may leave no room for a further node. So passes try each type first. */
+  #markup(node: number): number {
+    return this.#favourite === undefined || this.layout.problem.bill[node] === this.#favourite ? 1 : MARKUP;
+  }
+
+  /** The prices of the types whose group has a limit, the highest first. */
+  #limitedPrices(): number[] {
+    const { bill, ceilings = [] } = this.layout.problem;
+    const limited = bill.filter((_, node) => ceilings.some(({ weight }) => weight[node] > 0));
+    return [...new Set(limited)].sort((a, b) => b - a);
+  }
+
   /** The pod's part of what the waiting pods could use on a new node. */
   #shareOfNode(pod: PendingPods, node: number): number {
     const { room } = this.layout;
@@ -279,7 +301,7 @@ class RoomSearch {
 
   /** Evicted replicas go to the nodes that are furthest from having room for such a pod, and to new nodes last. */
   #harm(pod: PendingPods, node: number): number {
-    if (this.layout.opens(node)) return 1e6 + this.layout.priceOfOpening(node);
+    if (this.layout.opens(node)) return 1e6 + this.layout.priceOfOpening(node) * this.#markup(node);
     const fill = pod.allowed[node] ? Math.max(0, this.#fill(pod, node)) : 0;
     return fill / (1 + fill);
   }

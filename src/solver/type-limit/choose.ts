@@ -23,8 +23,16 @@ export function keepsLimit(limit: TypeLimit | undefined, schedule: Schedule): bo
 
 /** The problem with the same indices, in which only these types take replicas. The others remain as empty domains. */
 export function withTypes(problem: Problem, { groups }: TypeLimit, chosen: Types): Problem {
+  return withNodesClosed(
+    problem,
+    groups.flatMap((types, g) => types.filter((_, t) => !chosen[g].includes(t)).flat()),
+  );
+}
+
+/** The problem with the same indices, in which these empty nodes take no replica. */
+export function withNodesClosed(problem: Problem, nodes: readonly number[]): Problem {
   const [arrivable, open, closed] = [problem.arrivable.slice(), problem.open.slice(), problem.closed.slice()];
-  for (const node of groups.flatMap((types, g) => types.filter((_, t) => !chosen[g].includes(t)).flat())) {
+  for (const node of nodes) {
     for (let at = node; at < arrivable.length; at += problem.nodes) arrivable[at] = 0;
     [open[node], closed[node]] = [0, 1];
   }
