@@ -29,7 +29,7 @@ const PROPERTIES = [
   'test/solver/heuristic/machine.test.ts',
   'test/solver/side-rules/{proofs,side-counts,strategies}.test.ts',
   'test/solver/policies/{optimum,policies,target}.test.ts',
-  'test/server/{job-faults,server}.test.ts',
+  'test/server/{job-faults,server,sign-in,tenants}.test.ts',
   'test/workloads/draw-workload.test.ts',
   'test/web/{report,routes}.test.ts',
   'test/client/cli/first-screen.test.ts',

@@ -9,7 +9,12 @@ export function sdkDocument(adapt: (schema: Schema) => void = () => undefined): 
   const document: Document = JSON.parse(readFileSync(OPENAPI_FILE, 'utf8'));
   for (const operation of operationsOf(document.paths))
     operation.parameters = [...(operation.parameters ?? []), ...(operation['x-parameters'] ?? [])];
+  // The SDKs send a dump as a form, and their types have always had a snapshot.
+  for (const name of ['PlanRequest', 'ScoreRequest'])
+    document.components.schemas[name].required = ['snapshot'];
   for (const schema of reachable(document)) {
+    // Only Java needs a list or map to be wrapped.
+    if (schema.allOf?.length === 1) Object.assign(schema, schema.allOf[0], { allOf: undefined });
     if (schema['x-types']) Object.assign(schema, { type: schema['x-types'], $ref: undefined });
     // These generators ignore unknown fields anyway, and closed types catch misspelled ones.
     if (schema.properties && schema.additionalProperties === true) delete schema.additionalProperties;

@@ -10,6 +10,7 @@ import { createRuntime, type Platform, type Runtime } from '../src/platform/plat
 import type { Settings } from '../src/platform/settings.ts';
 import type { Receiver } from '../src/store/due-events.ts';
 import { postEvent } from './post-event.ts';
+import { RequestMetrics } from './request-metrics.ts';
 import { createRequestThreads } from './request-threads.ts';
 import { resourcePath } from './resources.ts';
 import { localScheduler, type Scheduler, type SchedulerParts } from './scheduler.ts';
@@ -57,9 +58,14 @@ export function createNodeRuntime({
     if (!isClosed) log({ level: 'error', request, ...faultOf(error) });
   };
   const solver = createSolverPool(threads);
+  const requests = new RequestMetrics();
   const platform: Platform = {
     db,
-    log,
+    log(line) {
+      requests.count(line);
+      log(line);
+    },
+    requestMetrics: (tenant) => requests.of(tenant),
     solver,
     limiter,
     wakeJobs: () => scheduler.wake(),

@@ -18,8 +18,10 @@ const db = database
 
 const call = connectThreads(parentPort as MessagePort, {
   runStep: (message: StepMessage): Promise<unknown> => runStep(runtime.runner, message),
-  async fetch(url: string, init: RequestInit, body: ReadableStream | null) {
-    const response = await runtime.fetch(new Request(url, { ...init, body, duplex: 'half' } as RequestInit));
+  async fetch(url: string, init: RequestInit, body: ReadableStream | null, signal: AbortSignal) {
+    const response = await runtime.fetch(
+      new Request(url, { ...init, body, signal, duplex: 'half' } as RequestInit),
+    );
     // A refused body is unread, and its stream would stay open in both threads.
     if (!body?.locked) body?.cancel().catch(() => undefined);
     const { status, headers } = response;

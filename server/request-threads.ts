@@ -72,9 +72,11 @@ export function createRequestThreads(
     }
   }
 
-  async function forward({ url, method, headers, body }: Request): Promise<Response> {
+  async function forward({ url, method, headers, body, signal }: Request): Promise<Response> {
     const init = { method, headers: [...headers] };
-    return new Response(...(await call<[ArrayBuffer | null, ResponseInit]>('fetch', url, init, body)));
+    return new Response(
+      ...(await call<[ArrayBuffer | null, ResponseInit]>('fetch', url, init, body, signal)),
+    );
   }
 
   return {

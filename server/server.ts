@@ -78,11 +78,13 @@ export function keysFor(hostname: string, setting: string | undefined): Settings
 /** Behind a TLS proxy, the webhook and extender URLs that the API returns must begin with https. */
 function withForwardedScheme(request: Request): Request {
   if (request.headers.get('X-Forwarded-Proto') !== 'https') return request;
-  const { url, method, headers, body } = request;
-  return new Request(url.replace(/^http:/, 'https:'), {
+  const { url, method, headers, body, signal } = request;
+  const forwarded = new Request(url.replace(/^http:/, 'https:'), {
     method,
     headers,
     body,
     duplex: 'half',
   } as RequestInit);
+  // A signal passed to the constructor is followed only until the new request is garbage collected.
+  return Object.defineProperty(forwarded, 'signal', { value: signal });
 }

@@ -1,32 +1,41 @@
 import type { MessagePort, Transferable, Worker } from 'node:worker_threads';
 
 type Message = { id: number } & (
-  | { method: string; args: unknown[] }
+  | { method: string; args: unknown[]; signalAt: number }
+  | { isAborted: true }
   | { result: unknown }
-  | { error: unknown }
+  | { error: unknown; isAbort: boolean }
 );
 
 export type Call = <Result>(method: string, ...args: unknown[]) => Promise<Result>;
 
 /**
- * Lets two threads call each other's functions. A stream among the arguments is transferred.
+ * Lets two threads call each other's functions. A stream among the arguments is transferred, and a signal is mirrored.
  * @param own what the other thread may call
  * @returns a function that calls the other thread. Open calls are rejected if that thread dies.
  */
 export function connectThreads(port: Worker | MessagePort, own: object): Call {
   const open = new Map<number, PromiseWithResolvers<unknown>>();
   let calls = 0;
+  const served = new Map<number, AbortController>();
   port.on('message', async (message: Message) => {
     const { id } = message;
+    if ('isAborted' in message) return served.get(id)?.abort();
     if ('method' in message) {
+      const controller = new AbortController();
+      served.set(id, controller);
+      const args = message.args.map((each, i) => (i === message.signalAt ? controller.signal : each));
       try {
-        port.postMessage({ id, result: await Reflect.get(own, message.method)(...message.args) });
+        port.postMessage({ id, result: await Reflect.get(own, message.method)(...args) });
       } catch (error) {
-        port.postMessage({ id, error });
+        // Not every version of Node clones a DOMException with its name.
+        port.postMessage({ id, error, isAbort: Object(error).name === 'AbortError' });
       }
+      served.delete(id);
       return;
     }
-    if ('error' in message) open.get(id)?.reject(message.error);
+    if ('error' in message)
+      open.get(id)?.reject(message.isAbort ? AbortSignal.abort().reason : message.error);
     else open.get(id)?.resolve(message.result);
     open.delete(id);
   });
@@ -36,8 +45,14 @@ export function connectThreads(port: Worker | MessagePort, own: object): Call {
   return <Result>(method: string, ...args: unknown[]) => {
     const [id, answer] = [calls++, Promise.withResolvers<unknown>()];
     const streams = args.filter((each) => each instanceof ReadableStream);
-    port.postMessage({ id, method, args }, streams as unknown as Transferable[]);
+    const signalAt = args.findIndex((each) => each instanceof AbortSignal);
+    const signal = args[signalAt] as AbortSignal | undefined;
+    const sent = signal ? args.with(signalAt, undefined) : args;
+    port.postMessage({ id, method, args: sent, signalAt }, streams as unknown as Transferable[]);
+    const abort = (): void => port.postMessage({ id, isAborted: true });
+    if (signal?.aborted) abort();
+    else signal?.addEventListener('abort', abort);
     open.set(id, answer);
-    return answer.promise as Promise<Result>;
+    return answer.promise.finally(() => signal?.removeEventListener('abort', abort)) as Promise<Result>;
   };
 }

@@ -101,6 +101,8 @@ server:
     key: url
     # A Secret with the database's CA under the key ca.crt. The server then verifies its certificate.
     caSecret: ''
+  # A Secret with the private CA of an issuer in TRUSTED_ISSUERS, under the key ca.crt.
+  issuerCaSecret: ''
   # The default is 2 with a database, and 1 without.
   replicas: null
   extraArgs: []

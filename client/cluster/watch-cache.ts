@@ -1,7 +1,7 @@
 /** The agent's copy of the cluster. Watches keep it current, so that a cycle or a batch need not list everything again. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind } from '../../src/kubernetes/input/kinds.ts';
-import { Counter } from '../metrics/prometheus.ts';
+import { Counter } from '../../src/network/metrics.ts';
 import { ApiError } from './api-error.ts';
 import type { Kube } from './kube.ts';
 import { Mirror } from './mirror.ts';

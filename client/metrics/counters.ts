@@ -1,5 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { Counter, Gauge, Histogram } from './prometheus.ts';
+import { Counter, Gauge, Histogram } from '../../src/network/metrics.ts';
 
 /** The counters of a run. Only the agent serves them. */
 

@@ -5,7 +5,15 @@ const WRITE_LOCK = 'SELECT pg_advisory_xact_lock(1381192791)';
 
 /** Without the timeout, a replica that freezes in a transaction would stop all others. */
 export const BEGIN = "BEGIN; SET LOCAL idle_in_transaction_session_timeout = '10s'";
-export const BEGIN_WRITE = `${BEGIN}; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; ${WRITE_LOCK}`;
+const LOCKED = `SET TRANSACTION ISOLATION LEVEL READ COMMITTED; ${WRITE_LOCK}`;
+/** A writer stops waiting for the lock before its connection counts as dead. */
+export const BEGIN_WRITE = `${BEGIN}; SET LOCAL lock_timeout = '12s'; ${LOCKED}`;
+
+/** After a failover, the open connections may never answer again. One that is silent for this long is replaced. */
+export const SILENCE_MS = 15_000;
+
+/** The classes of errors for invalid data and violated constraints. */
+const REFUSED_DATA = /^2[23]...$/;
 
 const NUMBERS: readonly number[] = [pg.types.builtins.INT8, pg.types.builtins.NUMERIC];
 
@@ -37,8 +45,11 @@ export function isUnencryptedByDefault(url: string, env: Partial<NodeJS.ProcessE
 /** A server has several pools for one URL. */
 const warned = new Set<string>();
 
-/** Connections open on demand, and a broken one is replaced. */
-export function createPool(url: string, max: number): pg.Pool {
+/**
+ * Connections open on demand, and a broken one is replaced.
+ * @param timeoutMs for each statement, or 0 for none
+ */
+export function createPool(url: string, max: number, timeoutMs = SILENCE_MS): pg.Pool {
   if (isUnencryptedByDefault(url) && !warned.has(url))
     console.warn('Warning: the database URL has no sslmode, so the connection is not encrypted.');
   warned.add(url);
@@ -47,14 +58,32 @@ export function createPool(url: string, max: number): pg.Pool {
     application_name: 'restow',
     max,
     keepAlive: true,
+    keepAliveInitialDelayMillis: SILENCE_MS,
     connectionTimeoutMillis: 10_000,
-    query_timeout: 60_000,
+    query_timeout: timeoutMs,
+    onConnect: prepareConnection,
     types: {
       getTypeParser: (type: number) => (NUMBERS.includes(type) ? Number : pg.types.getTypeParser(type)),
     },
   });
   // The query in progress reports the error, if there is one.
   return pool.on('error', () => {}).on('connect', (client) => client.on('error', () => {}));
+}
+
+/** During a failover, the host name may lead to a standby. A pool would keep such a connection while it is in use. */
+async function prepareConnection(client: pg.ClientBase): Promise<void> {
+  const { rows } = await client.query('SELECT pg_is_in_recovery() AS standby');
+  if (rows[0].standby) throw Object.assign(new Error('the server is a read-only standby'), { code: '25006' });
+  // This setting ends the statement of a discarded connection. Servers on Windows refuse it.
+  await client.query("SET client_connection_check_interval = '5s'").catch((error) => {
+    if (!(error instanceof pg.DatabaseError)) throw error;
+  });
+}
+
+/** Runs a migration or a copy under the write lock. Neither the work nor the wait for the lock has a time limit. */
+export async function maintenance<T>(url: string, work: (client: pg.PoolClient) => Promise<T>): Promise<T> {
+  const pool = createPool(url, 1, 0);
+  return transaction(pool, `${BEGIN}; ${LOCKED}`, work).finally(() => pool.end());
 }
 
 export async function transaction<T>(
@@ -70,10 +99,9 @@ export async function transaction<T>(
     await client.query('COMMIT');
     return result;
   } catch (error) {
-    isBroken = await client.query('ROLLBACK').then(
-      () => false,
-      () => true,
-    );
+    // Only refused data shows that the connection is sound. After any other error, it may be dead or read-only.
+    const isSound = error instanceof pg.DatabaseError && REFUSED_DATA.test(error.code ?? '');
+    isBroken = !(isSound && (await client.query('ROLLBACK').catch(() => false)));
     throw error;
   } finally {
     client.release(isBroken);

@@ -3,7 +3,7 @@ import { getTableName } from 'drizzle-orm';
 import type pg from 'pg';
 import { TABLES } from '../../src/store/tables.ts';
 import { defaultRetention, readFolder } from '../database.ts';
-import { BEGIN_WRITE, createPool, transaction } from './connection.ts';
+import { maintenance } from './connection.ts';
 import { toPostgres } from './d1.ts';
 import { migratePostgres } from './migrate.ts';
 
@@ -13,25 +13,20 @@ const NAMES = TABLES.map(({ table }) => getTableName(table));
 
 /** Copies a data folder into an empty database, in one transaction. The folder stays as it is. @returns the number of rows */
 export async function copyData(folder: string, url: string): Promise<number> {
-  const pool = createPool(url, 1);
-  try {
-    return await readFolder(folder, (sqlite) =>
-      transaction(pool, BEGIN_WRITE, async (client) => {
-        await migratePostgres(client);
-        for (const table of NAMES)
-          if ((await client.query(`SELECT 1 FROM ${table} LIMIT 1`)).rowCount)
-            throw new Error(`the database is not empty: it has rows in ${table}`);
-        await client.query('SET CONSTRAINTS ALL DEFERRED');
-        await client.query('UPDATE restow_defaults SET retention = $1', [defaultRetention(sqlite)]);
-        let rows = 0;
-        // Triggers count the jobs again.
-        for (const table of NAMES) if (table !== 'job_counts') rows += await copyTable(sqlite, client, table);
-        return rows;
-      }),
-    );
-  } finally {
-    await pool.end();
-  }
+  return readFolder(folder, (sqlite) =>
+    maintenance(url, async (client) => {
+      await migratePostgres(client);
+      for (const table of NAMES)
+        if ((await client.query(`SELECT 1 FROM ${table} LIMIT 1`)).rowCount)
+          throw new Error(`the database is not empty: it has rows in ${table}`);
+      await client.query('SET CONSTRAINTS ALL DEFERRED');
+      await client.query('UPDATE restow_defaults SET retention = $1', [defaultRetention(sqlite)]);
+      let rows = 0;
+      // Triggers count the jobs again.
+      for (const table of NAMES) if (table !== 'job_counts') rows += await copyTable(sqlite, client, table);
+      return rows;
+    }),
+  );
 }
 
 async function copyTable(sqlite: DatabaseSync, client: pg.PoolClient, table: string): Promise<number> {

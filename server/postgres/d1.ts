@@ -1,6 +1,6 @@
 /** The part of D1's API that the store uses, on PostgreSQL. */
 import type pg from 'pg';
-import { SIZE_QUERY } from '../../src/store/dialect.ts';
+import { READY_QUERY, SIZE_QUERY } from '../../src/store/dialect.ts';
 import { BEGIN_WRITE, createPool, transaction } from './connection.ts';
 
 interface Query {
@@ -8,12 +8,18 @@ interface Query {
   values: readonly unknown[];
 }
 
+/** Fails on a read-only connection, and locks no row. */
+const WRITABLE_QUERY = 'SELECT 1 FROM plans WHERE false FOR KEY SHARE';
+
 export interface Postgres {
   db: D1Database;
   /** For queries that need no write lock. */
   pool: pg.Pool;
   close(): Promise<void>;
 }
+
+/** A large deletion takes long. Only one writer holds the lock, so the other is free if this one's connection dies. */
+const UNDER_LOCK = { query_timeout: 60_000 };
 
 export function connectPostgres(url: string): Postgres {
   // Writers wait for the lock in a pool of their own, so that they never hold up readers.
@@ -23,7 +29,8 @@ export function connectPostgres(url: string): Postgres {
     const isRead = queries.every(({ sql }) => /^\s*select/i.test(sql));
     const inOrder = async (client: pg.Pool | pg.PoolClient) => {
       const results: pg.QueryArrayResult[] = [];
-      for (const query of queries) results.push(await client.query(translate(query)));
+      for (const query of queries)
+        results.push(await client.query({ ...translate(query), ...(!isRead && UNDER_LOCK) }));
       return results;
     };
     try {
@@ -31,7 +38,7 @@ export function connectPostgres(url: string): Postgres {
       if (queries.length === 1) return await inOrder(readers);
       return await transaction(readers, 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY', inOrder);
     } catch (cause) {
-      throw new Error(`D1_ERROR: ${inSqliteWords(cause as pg.DatabaseError)}`, { cause });
+      throw databaseError(cause);
     }
   }
 
@@ -58,7 +65,7 @@ export function connectPostgres(url: string): Postgres {
   }
 
   const db = {
-    prepare: (sql: string) => statement(sql, []),
+    prepare: (sql: string) => statement(sql === READY_QUERY ? WRITABLE_QUERY : sql, []),
     batch: async (queries: Query[]) => (await execute(queries)).map(resultOf),
     exec: (sql: string) => execute([{ sql, values: [] }]),
   } as unknown as D1Database;
@@ -105,6 +112,11 @@ function resultOf({ fields, rows }: pg.QueryArrayResult) {
     Object.fromEntries(row.map((value, i) => [names[i], fromPostgres(value)])),
   );
   return { success: true, results, meta: {} };
+}
+
+/** An error of the driver or of pg-boss, in the form in which the store and the log recognize a database fault. */
+export function databaseError(cause: unknown): Error {
+  return new Error(`D1_ERROR: ${inSqliteWords(cause as pg.DatabaseError)}`, { cause });
 }
 
 /** The store recognizes faults by SQLite's wording. Messages about bad data may quote it, so only their code is kept. */

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import type pg from 'pg';
 import { migrationNames, pendingMigrations } from '../database.ts';
 import { resourcePath } from '../resources.ts';
-import { BEGIN_WRITE, transaction } from './connection.ts';
+import { maintenance } from './connection.ts';
 import { connectPostgres, type Postgres } from './d1.ts';
 
 /** Connects and applies pending migrations. Replicas that start together take turns. */
 export async function openPostgres(url: string): Promise<Postgres & { retention: string }> {
   const postgres = connectPostgres(url);
   try {
-    await transaction(postgres.pool, BEGIN_WRITE, migratePostgres);
+    await maintenance(url, migratePostgres);
     const { rows } = await postgres.pool.query('SELECT retention FROM restow_defaults');
     return { ...postgres, retention: rows[0].retention };
   } catch (error) {

@@ -3,6 +3,7 @@
  * sends heartbeats. So a step of any length runs once. The store still knows what is due, and messages are hints.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type pg from 'pg';
 import { type Job, PgBoss } from 'pg-boss';
 import { delaySeconds } from '../../src/jobs/backoff.ts';
 import { runStep } from '../../src/jobs/run-step.ts';
@@ -11,7 +12,8 @@ import { jobById } from '../../src/store/jobs.ts';
 import { openStore } from '../../src/store/tenant-store.ts';
 import { MAX_SMALL_BYTES } from '../job-queue.ts';
 import type { Scheduler, SchedulerParts } from '../scheduler.ts';
-import { createPool } from './connection.ts';
+import { createPool, SILENCE_MS } from './connection.ts';
+import { databaseError } from './d1.ts';
 import { clearIdleLimits } from './limiter.ts';
 
 interface Message extends StepMessage {
@@ -19,6 +21,8 @@ interface Message extends StepMessage {
   declinedAt?: number;
   /** How often another solver version has restarted the job. */
   takeovers?: number;
+  /** The round in which the message runs. */
+  round?: number;
 }
 
 const MAX_DISPATCHED = 100;
@@ -28,23 +32,58 @@ const DECLINED_S = 0.5;
 /** Small jobs have their own queue, so that they never wait for the long step of a large one. */
 const [SMALL, LARGE, CLEANUP] = ['small-steps', 'large-steps', 'cleanup'];
 
+/**
+ * Tenants take turns in rounds. A message's priority is minus its round, and its group is its tenant. It joins the
+ * round that is under way, unless its tenant has a message there, and otherwise follows that tenant's last.
+ */
+const NEXT_ROUND = `
+  SELECT greatest(
+    coalesce(max(-priority) FILTER (WHERE state = 'active'), min(-priority) FILTER (WHERE start_after <= now())),
+    max(1 - priority) FILTER (WHERE group_id = $2),
+    $3::int
+  ) AS round
+  FROM restow_queue.job WHERE name = $1 AND state <= 'active'`;
+
 /** @param takeoverMs how long a job waits for a replica of its own solver version. It doubles with each takeover. */
 export function postgresScheduler(url: string, parts: SchedulerParts, takeoverMs = 30_000): Scheduler {
   const { runtime, concurrency, onFault, runLarge, log } = parts;
   const { runner } = runtime;
   const pool = createPool(url, 3);
+  // pg-boss migrates its tables as it starts, which may take long.
+  let timeoutMs = 24 * 3_600_000;
   const boss = new PgBoss({
-    db: { executeSql: (text, values) => pool.query(text, values) },
+    db: {
+      executeSql: (text, values) => pool.query({ text, values, query_timeout: timeoutMs } as pg.QueryConfig),
+    },
     schema: 'restow_queue',
     superviseIntervalSeconds: 5,
     monitorIntervalSeconds: 5,
     maintenanceIntervalSeconds: 600,
-  }).on('error', onFault);
+  }).on('error', (error) => onFault(databaseError(error)));
   const workers = new Map<string, string[]>();
 
-  async function send(queue: string, message: Message, startAfter = 0): Promise<void> {
-    await boss.send(queue, message, { singletonKey: `${message.tenant}/${message.job}`, startAfter });
-    if (startAfter === 0) for (const id of workers.get(queue) ?? []) boss.notifyWorker(id);
+  function notify(queue: string): void {
+    for (const id of workers.get(queue) ?? []) boss.notifyWorker(id);
+  }
+
+  /** Messages that are sent at once would all get one round, so each waits for the one before, or for a poll's time. */
+  let lastSend: Promise<unknown> = Promise.resolve();
+
+  async function send(queue: string, message: Message, startAfter = 0, firstRound = 0): Promise<void> {
+    const { tenant, job } = message;
+    const sent = lastSend.then(async () => {
+      const [{ round }] = (await pool.query(NEXT_ROUND, [queue, tenant, firstRound])).rows;
+      const options = {
+        singletonKey: `${tenant}/${job}`,
+        startAfter,
+        priority: -round,
+        group: { id: tenant },
+      };
+      await boss.send(queue, { ...message, round }, options);
+    });
+    lastSend = Promise.race([sent.catch(() => undefined), sleep(1_000 * POLL_S, undefined, { ref: false })]);
+    await sent.catch((error) => Promise.reject(databaseError(error)));
+    if (startAfter === 0) notify(queue);
   }
 
   /** @returns the job's next message, with its delay in seconds */
@@ -58,7 +97,7 @@ export function postgresScheduler(url: string, parts: SchedulerParts, takeoverMs
     // Nobody else holds the message, so whoever holds the lease is dead.
     if (job.leaseUntil > 0) await recoverJob(runner.db, message);
     const step = { ...rest, step: job.step };
-    log({ level: 'info', request: `${job.id}/${job.step}` });
+    log({ level: 'info', request: `${job.id}/${job.step}`, tenant: message.tenant });
     const next = await (queue === LARGE && runLarge ? runLarge(step) : runStep(runner, step));
     await runtime.wakeEvents();
     return next && [{ ...next, takeovers: takeovers + Number(restarts) }, delaySeconds(next)];
@@ -71,7 +110,8 @@ export function postgresScheduler(url: string, parts: SchedulerParts, takeoverMs
     });
     // The next message would be a duplicate while this one is active.
     await boss.complete(held.name, held);
-    if (next) await send(held.name, ...next);
+    if (next) await send(held.name, ...next, (held.data.round ?? 0) + 1);
+    else notify(held.name);
     // A worker that declined sits out its next poll, or it could always come just before the replica that is wanted.
     if (next?.[0].declinedAt !== undefined)
       await sleep(1000 * (POLL_S + DECLINED_S + Math.random()), undefined, { ref: false });
@@ -86,6 +126,7 @@ export function postgresScheduler(url: string, parts: SchedulerParts, takeoverMs
     },
     async start() {
       await boss.start();
+      timeoutMs = SILENCE_MS;
       const common = { policy: 'exclusive', heartbeatSeconds: 10, deleteAfterSeconds: 60 };
       for (const queue of [SMALL, LARGE]) {
         await boss.createQueue(queue, {

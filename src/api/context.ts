@@ -48,5 +48,7 @@ export interface Variables {
   rejected?: number;
   /** For a 401: the check that failed. */
   refusal?: string | undefined;
+  /** Why the request failed. */
+  problem?: { code: string; claims?: string | undefined };
 }
 export type AppEnv = { Variables: Variables };

@@ -1,7 +1,9 @@
+import type { Caller } from '../jobs/runner.ts';
 import type { Options } from '../model/options.ts';
 import type { Plan } from '../model/plan.ts';
 import type { PlanRequest } from '../model/read-question.ts';
 import type { Snapshot } from '../model/snapshot.ts';
+import type { Metric } from '../network/metrics-text.ts';
 import type { Explained } from '../reasons/explain.ts';
 import type { ReasonsRequest } from '../reasons/explanation.ts';
 import type { TrustedIssuer } from './auth/trust.ts';
@@ -40,9 +42,10 @@ export interface Service {
     snapshot: Snapshot,
     options: Options,
     digest?: string,
+    caller?: Caller,
   ): Promise<{ plan: Plan; rejected: readonly unknown[] }>;
   /** The same, with reasons why a plan does not do more. */
-  explain(planRequest: PlanRequest, reasons: ReasonsRequest): Promise<Explained>;
+  explain(planRequest: PlanRequest, reasons: ReasonsRequest, caller?: Caller): Promise<Explained>;
   /** Tells the dispatcher that job steps may be due. */
   wakeJobs(): Promise<void>;
   /** Triggers the delivery of pending events. It never fails, because missed events are sent later. */
@@ -55,6 +58,8 @@ export interface Service {
   fetch(url: string, init: RequestInit): Promise<Response>;
   /** Takes one line of structured log. */
   log(line: LogLine): void;
+  /** A tenant's requests to this process, on a platform that counts them. */
+  requestMetrics?: (tenant: string) => readonly Metric[];
   /** Milliseconds since 1970. */
   now(): number;
   /** A random UUID. */

@@ -2,10 +2,17 @@ import type { PlanRequest } from '../model/read-question.ts';
 import type { SolvedStep } from '../solver/solve-step.ts';
 import type { StepMessage } from '../store/due-jobs.ts';
 
+/** Whom a solve is for, on a platform where solves wait in a queue. */
+export interface Caller {
+  tenant: string;
+  /** Aborted once the caller has left. */
+  signal?: AbortSignal | undefined;
+}
+
 /** The dependencies of running jobs. */
 export interface Runner {
   db: D1Database;
-  solveStep(request: PlanRequest, before?: Uint8Array, units?: number): Promise<SolvedStep>;
+  solveStep(request: PlanRequest, before?: Uint8Array, units?: number, caller?: Caller): Promise<SolvedStep>;
   solverVersion: string;
   /** Milliseconds since 1970. */
   now(): number;

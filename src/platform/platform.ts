@@ -16,7 +16,14 @@ import type { Solver } from './solver.ts';
 export interface Platform
   extends Pick<
     Service,
-    'assets' | 'fetch' | 'log' | 'wakeJobs' | 'maxReplicas' | 'maxDumpMemory' | 'maxBodyBytes'
+    | 'assets'
+    | 'fetch'
+    | 'log'
+    | 'requestMetrics'
+    | 'wakeJobs'
+    | 'maxReplicas'
+    | 'maxDumpMemory'
+    | 'maxBodyBytes'
   > {
   db: D1Database;
   solver: Solver;
@@ -77,8 +84,8 @@ export function createRuntime(platform: Platform, settings: Settings): Runtime {
       ...common,
       db,
       solveStep: solver.solveStep,
-      onFault: ({ job, step }, error) =>
-        log({ level: 'error', request: `${job}/${step}`, ...faultOf(error) }),
+      onFault: ({ tenant, job, step }, error) =>
+        log({ level: 'error', request: `${job}/${step}`, tenant, ...faultOf(error) }),
     },
     wakeEvents,
     async scheduled() {

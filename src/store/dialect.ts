@@ -8,6 +8,9 @@ import { type SQL, sql } from 'drizzle-orm';
 /** PostgreSQL has no size in a statement's metadata, so its adapter answers this query with one. */
 export const SIZE_QUERY = 'SELECT 1 AS size';
 
+/** For this query, PostgreSQL's adapter also checks that the connection may write. */
+export const READY_QUERY = 'SELECT 1 FROM plans LIMIT 1';
+
 /** A string, or an object as JSON. @param path such as `.best.cost` or `[0]` */
 export function jsonText(json: unknown, path: string): SQL<string | null> {
   return sql`json_extract(${json}, ${`$${path}`})`;

@@ -1,6 +1,6 @@
-import { and, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
+import { and, eq, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
-import { least } from './dialect.ts';
+import { least, unindexed } from './dialect.ts';
 import { RESEND } from './job-steps.ts';
 import { matching } from './rows.ts';
 import { jobs } from './schema/jobs.ts';
@@ -37,19 +37,26 @@ export async function requestBytes(db: D1Database, { tenant, job }: StepMessage)
 /**
  * Takes the steps that no worker holds, oldest first, and postpones each with a growing delay.
  * @param maxBytes skips the jobs with a larger request
+ * @param tenant skips the jobs of all others
  */
 export function takeDue(
   db: D1Database,
   now: number,
   limit: number,
   maxBytes?: number,
+  tenant?: string,
 ): Promise<StepMessage[]> {
   const store = drizzle(db);
   const due = store
     .select({ row: sql`rowid` })
     .from(jobs)
     .where(
-      and(isNotNull(jobs.wakeAt), lte(jobs.wakeAt, now), maxBytes ? lte(REQUEST_BYTES, maxBytes) : undefined),
+      and(
+        isNotNull(jobs.wakeAt),
+        lte(jobs.wakeAt, now),
+        maxBytes ? lte(REQUEST_BYTES, maxBytes) : undefined,
+        tenant === undefined ? undefined : eq(unindexed(jobs.tenant), tenant),
+      ),
     )
     .orderBy(jobs.wakeAt)
     .limit(limit);
@@ -61,6 +68,15 @@ export function takeDue(
     })
     .where(inArray(sql`rowid`, due))
     .returning({ tenant: jobs.tenant, job: jobs.id, step: jobs.step });
+}
+
+/** The tenants that have a step due. */
+export async function dueTenants(db: D1Database, now: number): Promise<string[]> {
+  const rows = await drizzle(db)
+    .selectDistinct({ tenant: unindexed(jobs.tenant).mapWith(String) })
+    .from(jobs)
+    .where(and(isNotNull(jobs.wakeAt), lte(jobs.wakeAt, now)));
+  return rows.map(({ tenant }) => tenant);
 }
 
 /** When the next step is due; null when no job is left. */

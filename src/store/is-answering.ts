@@ -1,9 +1,9 @@
-import { SIZE_QUERY } from './dialect.ts';
+import { READY_QUERY, SIZE_QUERY } from './dialect.ts';
 
 /** Whether the database answers, with its tables in place. */
 export async function isAnswering(db: D1Database): Promise<boolean> {
   return db
-    .prepare('SELECT 1 FROM plans LIMIT 1')
+    .prepare(READY_QUERY)
     .all()
     .then(
       () => true,

@@ -105,13 +105,31 @@ export interface DoneStep {
  * @returns the updated job, or undefined if nothing was stored
  */
 export async function saveStep(
-  { db, tenant }: TenantStore,
-  { id, step }: StoredJob,
-  { search, plan, answers, ...done }: DoneStep,
+  store: TenantStore,
+  job: StoredJob,
+  done: DoneStep,
   now: number,
   goesOn: boolean,
   others: readonly Statement[] = [],
 ): Promise<StoredJob | undefined> {
+  try {
+    const [, updated] = await store.db.batch(stepWrites(store, job, done, now, goesOn, others));
+    return (updated as StoredJob[])[0];
+  } catch (error) {
+    if (databaseFault(error)?.includes('job_events.step')) return undefined;
+    throw error;
+  }
+}
+
+/** The statements of `saveStep`. The second returns the updated job. */
+export function stepWrites(
+  { db, tenant }: TenantStore,
+  { id, step }: Pick<StoredJob, 'id' | 'step'>,
+  { search, plan, answers, ...done }: DoneStep,
+  now: number,
+  goesOn: boolean,
+  others: readonly Statement[],
+): [Statement, ...Statement[]] {
   const ofJob = matching(jobs, { tenant, id });
   const isOver = search === undefined;
   // If the job is no longer at this step, the subquery is null. That violates NOT NULL and aborts the batch.
@@ -120,7 +138,8 @@ export async function saveStep(
   const update = db
     .update(jobs)
     .set({
-      ...(goesOn ? begun(1, now) : waiting),
+      ...begun(1, now),
+      ...(!goesOn && waiting),
       ...done,
       step: step + 1,
       sent: 0,
@@ -153,18 +172,12 @@ export async function saveStep(
         .where(ofJob),
     );
   }
-  try {
-    const [, [saved]] = await db.batch([
-      db.insert(jobEvents).values({ tenant, job: id, step: next, progress: done.progress }),
-      update,
-      ...writes,
-      ...(isOver ? afterEnd({ db, tenant }, id, now) : []),
-    ]);
-    return saved;
-  } catch (error) {
-    if (databaseFault(error)?.includes('job_events.step')) return undefined;
-    throw error;
-  }
+  return [
+    db.insert(jobEvents).values({ tenant, job: id, step: next, progress: done.progress }),
+    update,
+    ...writes,
+    ...(isOver ? afterEnd({ db, tenant }, id, now) : []),
+  ];
 }
 
 function pieces(bytes: Uint8Array = new Uint8Array(0)): Uint8Array[] {

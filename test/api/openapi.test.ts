@@ -52,8 +52,12 @@ test('a POST needs a body only where something in it is required', () => {
   for (const { post } of Object.values(document.paths)) {
     const { $ref = '' } = (post?.requestBody?.content['application/json']?.schema ?? {}) as { $ref?: string };
     const schema = schemas[$ref.split('/').at(-1) ?? ''];
-    // A report needs one of two fields, or a dump.
-    if (schema?.['type'] !== 'object' || post?.operationId === 'createReport') continue;
+    // A request that plans needs one of two fields, or a dump.
+    if (
+      schema?.['type'] !== 'object' ||
+      ['createReport', 'createPlan', 'createJob', 'scorePlaces'].includes(post?.operationId ?? '')
+    )
+      continue;
     expect(post?.requestBody?.required ?? false, post?.operationId).toBe(schema['required'] !== undefined);
   }
 });

@@ -78,7 +78,7 @@ const GENERATORS: Record<string, Generator> = {
       const classPath = ['-cp', ['.', 'api/target/classes', 'api/target/dependency/*'].join(delimiter)];
       await run(
         'javac',
-        [...classPath, '-Xlint:all,-path,-classfile', '-Werror', 'Main.java'],
+        [...classPath, '-Xlint:all,-path,-classfile', '-Werror', 'Main.java', 'FirstCalls.java'],
         folder,
         QUICK_JVM,
       );
@@ -137,6 +137,7 @@ snapshot.workloads.push({
 const env = {
   RESTOW_URL: proxy.url,
   RESTOW_KEY: await server.createKey(),
+  EXAMPLES: join(import.meta.dirname, '../../examples'),
   REQUEST: JSON.stringify({ snapshot, options: { objective: { kind: 'weighted' } } }),
 };
 

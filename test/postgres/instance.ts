@@ -12,6 +12,8 @@ export interface Instance {
   url: string;
   /** Stops it as a crash would, and starts it again. */
   crash(): Promise<void>;
+  /** Restarts it as a read-only standby. */
+  demote(): Promise<void>;
 }
 
 /**
@@ -52,6 +54,10 @@ export async function startPostgres(isDurable = false): Promise<Instance> {
   return {
     url: `postgres://restow:${PASSWORD}@127.0.0.1:${port}/postgres`,
     crash: async () => void (await control('restart')),
+    async demote() {
+      writeFileSync(join(folder, 'data/standby.signal'), '');
+      await control('restart');
+    },
   };
 }
 

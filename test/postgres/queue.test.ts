@@ -8,6 +8,7 @@ import type { Runner } from '../../src/jobs/runner.ts';
 import type { Runtime } from '../../src/platform/platform.ts';
 import { jobById } from '../../src/store/jobs.ts';
 import { openStore } from '../../src/store/tenant-store.ts';
+import { expectTurns } from '../server/fairness.ts';
 import { createDatabase } from './instance.ts';
 
 /** The real queue and store. The search is imitated: it counts its steps. */
@@ -88,4 +89,11 @@ test('another version takes over once the last replica of the first has stopped'
   await replica('b', 1_000);
   await stop();
   expect([await ended(), ran.join(' ')]).toEqual(['succeeded', 'a0 a1 a2 b0 b1 b2 b3']);
+});
+
+test('tenants take turns in the queue', async () => {
+  const url = await createDatabase();
+  const { db, close } = await openPostgres(url);
+  onTestFinished(close);
+  await expectTurns(db, (parts) => postgresScheduler(url, parts));
 });

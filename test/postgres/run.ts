@@ -1,11 +1,13 @@
 /**
- * `npm run suite -- postgres [faults | FILE…]`: starts PostgreSQL, runs the API tests and those of this folder on it,
- * and kills replicas that share it. RESTOW_LONG=1 runs the full counts. The last line is `N passed, N failed`.
+ * `npm run suite -- postgres [faults | failover | FILE…]`: starts PostgreSQL, runs the API tests and those of this folder on it,
+ * kills replicas that share it, and fails it over.
+ * RESTOW_LONG=1 runs the full counts. The last line is `N passed, N failed`.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { failoverChecks } from './failover.ts';
 import { replicaChecks } from './faults.ts';
 import { startPostgres } from './instance.ts';
 
@@ -37,13 +39,25 @@ async function runTests(): Promise<void> {
 
 async function runFaults(): Promise<void> {
   const size = process.env['RESTOW_LONG'] ? { jobs: 100, kills: 20 } : { jobs: 4, kills: 2 };
-  for (const [name, check] of Object.entries(await replicaChecks(await startPostgres(), size))) {
+  await runChecks(await replicaChecks(await startPostgres(), size));
+}
+
+async function runChecks(checks: Record<string, () => Promise<void>>): Promise<void> {
+  for (const [name, check] of Object.entries(checks)) {
     const fault = await check().catch((error: Error) => error);
     console.log(fault ? `FAILED ${name}\n${fault.stack}` : `ok     ${name}`);
     tally[fault ? 'failed' : 'passed']++;
   }
 }
 
-await Promise.all([only[0] !== 'faults' && runTests(), (only[0] ?? 'faults') === 'faults' && runFaults()]);
+const wants = (part: string): boolean => (only[0] ?? part) === part;
+await Promise.all([
+  !['faults', 'failover'].includes(only[0]) && runTests(),
+  // The faults block this process while it solves, and with it the relay of the failover.
+  (async () => {
+    if (wants('failover')) await runChecks(await failoverChecks());
+    if (wants('faults')) await runFaults();
+  })(),
+]);
 console.log(`${tally.passed} passed, ${tally.failed} failed`);
 process.exit(tally.failed > 0 ? 1 : 0);

@@ -2,10 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAdminKey } from '../../server/first-key.ts';
-import { startServer } from '../../server/server.ts';
+import { type ServerOptions, startServer } from '../../server/server.ts';
 
 /** The Node server with keys on and an empty database. Outgoing requests are recorded in `sent` and never leave. */
-export async function startTestServer(env: Record<string, string> = {}) {
+export async function startTestServer(
+  env: Record<string, string> = {},
+  options: Partial<ServerOptions> = {},
+) {
   const data = mkdtempSync(join(tmpdir(), 'restow-test-'));
   const sent: RequestInit[] = [];
   const server = await startServer({
@@ -21,6 +24,7 @@ export async function startTestServer(env: Record<string, string> = {}) {
       sent.push(init);
       return new Response();
     },
+    ...options,
   });
   return {
     url: server.url,

@@ -14,7 +14,7 @@ export const TRUSTED_ISSUERS = JSON.stringify([
     name: 'company',
     issuer,
     audience: 'restow',
-    signIn: { clientSecret: 'a secret-of_the.client', scope: 'openid email groups' },
+    signIn: { clientSecret: 'a secret-of_the.client', scope: 'openid email groups', userInfo: true },
     rules: [
       { claims: { groups: 'platform' }, tenant: 'team', scopes: ['approve'], deployments: ['payments'] },
     ],
@@ -25,7 +25,6 @@ export function startIssuer(page: string): void {
   const provider = new Provider(issuer, {
     clients: [{ client_id: 'restow', client_secret: 'a secret-of_the.client', redirect_uris: [`${page}/`] }],
     claims: { email: ['email', 'email_verified'], groups: ['groups'] },
-    conformIdTokenClaims: false,
     findAccount: (_, sub) => ({
       accountId: sub,
       claims: () => ({

@@ -208,12 +208,14 @@ describe('the log', () => {
     await app.request('/v1/plans/pln_0?secret');
     await app.request('/nothing/secret');
     const request = expect.stringMatching(/^[0-9a-f-]{36}$/);
-    const posted = { level: 'info', request, method: 'POST', route: '/v1/plans', status: 200 };
+    const line = { level: 'info', request, durationMs: expect.any(Number) };
+    const admitted = { ...line, tenant: 'local', caller: 'local' };
+    const posted = { ...admitted, method: 'POST', route: '/v1/plans', status: 200 };
     expect(log).toEqual([
       { ...posted, cache: 'miss', work: (JSON.parse(hand) as Plan).work, rejected: 0 },
       { ...posted, cache: 'hit' },
-      { level: 'info', request, method: 'GET', route: '/v1/plans/:id', status: 400 },
-      { level: 'info', request, method: 'GET', route: null, status: 404 },
+      { ...admitted, method: 'GET', route: '/v1/plans/:id', status: 400, problem: 'unknown-parameter' },
+      { ...line, method: 'GET', route: null, status: 404 },
     ]);
     expect(JSON.stringify(log)).not.toMatch(/secret|n1/);
   });

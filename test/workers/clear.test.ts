@@ -74,5 +74,5 @@ test('the numbers for Prometheus are those of the tenant', async () => {
   await settle('other');
   const answer = await acme('GET', '/metrics');
   expect(answer.headers.get('Content-Type')).toContain('version=0.0.4');
-  expect(await answer.text()).toContain('\nrestow_jobs{state="queued"} 1\n');
+  expect(await answer.text()).toContain('\nrestow_jobs{state="succeeded"} 1\n');
 });

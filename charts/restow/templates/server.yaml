@@ -31,6 +31,10 @@ spec:
       automountServiceAccountToken: false
       {{- include "restow.pod" . | nindent 6 }}
       {{- $env := $server.env | default list }}
+      {{- if $server.issuerCaSecret }}
+      {{- /* NODE_EXTRA_CA_CERTS takes one file, which may be the database's. */}}
+      {{- $env = concat (list (dict "name" "NODE_USE_SYSTEM_CA" "value" "1") (dict "name" "SSL_CERT_FILE" "value" "/issuer-ca/ca.crt")) $env }}
+      {{- end }}
       {{- if $database }}
       {{- $env = append $env (dict "name" "RESTOW_DATABASE_URL" "valueFrom" (dict "secretKeyRef" (dict "name" $database "key" ($server.database.key | default "url")))) }}
       {{- if $server.database.caSecret }}
@@ -52,9 +56,13 @@ spec:
           env: {{ toJson $env }}
           ports: [{ name: http, containerPort: 8787 }]
           resources: {{ toJson $server.resources }}
-          volumeMounts: [{{ if not $database }}{ name: data, mountPath: /data }, {{ else if $server.database.caSecret }}{ name: database-ca, mountPath: /database-ca, readOnly: true }, {{ end }}{ name: tmp, mountPath: /tmp }]
+          volumeMounts: [{{ if not $database }}{ name: data, mountPath: /data }, {{ else if $server.database.caSecret }}{ name: database-ca, mountPath: /database-ca, readOnly: true }, {{ end }}{{ if $server.issuerCaSecret }}{ name: issuer-ca, mountPath: /issuer-ca, readOnly: true }, {{ end }}{ name: tmp, mountPath: /tmp }]
       volumes:
         - { name: tmp, emptyDir: {} }
+        {{- with $server.issuerCaSecret }}
+        - name: issuer-ca
+          secret: { secretName: {{ quote . }}, items: [{ key: ca.crt, path: ca.crt }] }
+        {{- end }}
         {{- if and $database $server.database.caSecret }}
         - name: database-ca
           secret: { secretName: {{ quote $server.database.caSecret }}, items: [{ key: ca.crt, path: ca.crt }] }

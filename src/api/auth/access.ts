@@ -32,9 +32,9 @@ export function access(service: Service, issuers = new Issuers(service)): Middle
 
 async function admit(context: Context<AppEnv>, service: Service, actor: Actor, scope: Scope): Promise<void> {
   const { scopes, tenant, id, deployments } = actor;
+  context.set('actor', actor);
   if (scope !== 'read' && !scopes.includes(scope) && !scopes.includes('admin'))
     throw new RequestProblem('forbidden', `This operation requires the scope ${scope}.`);
-  context.set('actor', actor);
   const reach = deployments && { actor: id, deployments };
   if (service.db) context.set('store', { ...openStore(service.db, tenant), reach });
   // If the rate limiter is unavailable, the request is allowed.

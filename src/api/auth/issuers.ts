@@ -1,9 +1,10 @@
 import * as jose from 'jose';
 import * as oauth from 'oauth4webapi';
 import type { Actor } from '../context.ts';
+import { errorCode } from '../http/observe.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { Service } from '../service.ts';
-import { applyRules, isSecure, type TrustedIssuer } from './trust.ts';
+import { applyRules, isSecure, type TrustedIssuer, withUserInfo } from './trust.ts';
 
 const TIMEOUT_MS = 10_000;
 const METADATA_MS = 3_600_000;
@@ -31,12 +32,17 @@ export class Issuers {
 
   /**
    * Several entries may have one issuer, as self-managed clusters do. The first that grants access decides.
+   * @param userInfo further claims about the token's subject
    * @returns a refusal unless a trusted issuer signed the token for this service
    * @throws RequestProblem `forbidden` if no rule matches
    */
-  async actorOf(token: string, entries = this.#service.issuers ?? []): Promise<Actor | Refusal> {
+  async actorOf(
+    token: string,
+    entries = this.#service.issuers ?? [],
+    userInfo?: Record<string, unknown>,
+  ): Promise<Actor | Refusal> {
     const claimed = issuerOf(token);
-    let refused: string | undefined;
+    let refused: RequestProblem | undefined;
     let failed: Refusal = { refusal: claimed === undefined ? 'token-malformed' : 'token-iss' };
     for (const entry of entries.filter(({ issuer }) => issuer === claimed)) {
       const claims = await this.#verify(entry, token);
@@ -44,11 +50,14 @@ export class Issuers {
         failed = { refusal: `token-${claims}` };
         continue;
       }
-      const { id, access } = applyRules(entry, claims);
+      const all = userInfo ? withUserInfo(claims, userInfo) : claims;
+      const { id, access } = applyRules(entry, all);
       if (access) return { id, ...access, expiresAt: 1_000 * Number(claims.exp) };
-      refused = id;
+      refused = new RequestProblem('forbidden', `No rule gives ${id.slice(0, 200)} access.`, {
+        claims: Object.keys(all).sort().join(' ').slice(0, 1_000),
+      });
     }
-    if (refused) throw new RequestProblem('forbidden', `No rule gives ${refused.slice(0, 200)} access.`);
+    if (refused) throw refused;
     return failed;
   }
 
@@ -119,6 +128,9 @@ function issuerOf(token: string): string | undefined {
 }
 
 export function unavailable({ name }: TrustedIssuer, error: unknown): RequestProblem {
-  const cause = error instanceof Error ? error.message.slice(0, 200) : 'unknown error';
+  const message = error instanceof Error ? error.message.slice(0, 200) : 'unknown error';
+  // The message of a failed fetch does not say that, for example, the certificate is not trusted.
+  const code = errorCode(Object(error).cause);
+  const cause = code ? `${message} (${code})` : message;
   return new RequestProblem('issuer-unavailable', `The issuer ${name} gave no usable answer: ${cause}.`);
 }

@@ -8,8 +8,8 @@ import type { TenantStore } from '../../store/tenant-store.ts';
 import type { AppEnv } from '../context.ts';
 import { noSuch, RequestProblem } from '../http/problem.ts';
 
-/** An empty list must not mean all deployments. `x-nullable` keeps a generated Java client from sending one when it is unset. */
-export const DeploymentLimit = z.array(PlainName).meta({ minItems: 1, maxItems: 1_000, 'x-nullable': true });
+/** An empty list must not mean all deployments. */
+export const DeploymentLimit = z.array(PlainName).meta({ minItems: 1, maxItems: 1_000 });
 
 /** These compute from the request alone. */
 const STATELESS =

@@ -66,7 +66,8 @@ export function signIn(app: OpenAPIHono<AppEnv>, service: Service, issuers: Issu
   app.post('/sign-in/:name/finish', async (context) => {
     const entry = named(context);
     const attempt = readInput(await readBody(context.req.raw), readReturn);
-    const actor = await issuers.actorOf(await idToken(issuers, entry, attempt, pageOf(context)), [entry]);
+    const { idToken, userInfo } = await exchangeCode(issuers, entry, attempt, pageOf(context));
+    const actor = await issuers.actorOf(idToken, [entry], userInfo);
     if ('refusal' in actor) throw refusal('the ID token is not valid', actor);
     return context.json({ key: await startSession(context, service, actor) }, 200, NO_STORE);
   });
@@ -78,13 +79,13 @@ function refusal(why: string, logged = { refusal: 'sign-in' }): RequestProblem {
   return new RequestProblem('unauthorized', `The sign-in failed: ${why.slice(0, 300)}.`, logged);
 }
 
-/** Exchanges the code. The access token is of no use, because many issuers make it opaque. */
-async function idToken(
+/** The access token serves only to ask for UserInfo, because many issuers make it opaque. */
+async function exchangeCode(
   issuers: Issuers,
   entry: TrustedIssuer,
   { state, nonce, verifier, query }: z.infer<typeof Return>,
   page: string,
-): Promise<string> {
+): Promise<{ idToken: string; userInfo?: oauth.UserInfoResponse }> {
   const { metadata } = await issuers.discover(entry);
   const client = { client_id: entry.audience };
   const secret = entry.signIn?.clientSecret;
@@ -103,9 +104,18 @@ async function idToken(
       options,
     );
     const expected = { expectedNonce: nonce, requireIdToken: true };
-    return (
-      (await oauth.processAuthorizationCodeResponse(metadata, client, response, expected)).id_token ?? ''
-    );
+    const tokens = await oauth.processAuthorizationCodeResponse(metadata, client, response, expected);
+    const idToken = tokens.id_token ?? '';
+    if (!entry.signIn?.userInfo) return { idToken };
+    const subject = oauth.getValidatedIdTokenClaims(tokens)?.sub ?? '';
+    // Without these claims a later rule could match, so the sign-in fails with them.
+    const userInfo = await oauth
+      .userInfoRequest(metadata, client, tokens.access_token, issuers.requestOptions(entry))
+      .then((answer) => oauth.processUserInfoResponse(metadata, client, subject, answer))
+      .catch((error: Error) => {
+        throw new Error(`UserInfo: ${error.message}`, { cause: error.cause });
+      });
+    return { idToken, userInfo };
   } catch (error) {
     if (error instanceof oauth.AuthorizationResponseError || error instanceof oauth.ResponseBodyError)
       throw refusal(`the issuer answered ${error.error}`);

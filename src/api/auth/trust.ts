@@ -24,7 +24,13 @@ const TrustedIssuer = z
     audience: Text,
     jwks: z.object({ keys: z.array(z.looseObject({ kty: z.enum(['RSA', 'EC', 'OKP']) })).min(1) }).optional(),
     nameClaim: Text.optional(),
-    signIn: z.strictObject({ clientSecret: Text.optional(), scope: Text.optional() }).optional(),
+    signIn: z
+      .strictObject({
+        clientSecret: Text.optional(),
+        scope: Text.optional(),
+        userInfo: z.boolean().optional(),
+      })
+      .optional(),
     rules: z.array(Rule).min(1),
   })
   .refine(({ issuer, jwks, signIn }) => (jwks && !signIn) || isSecure(issuer), {
@@ -60,6 +66,19 @@ export function readTrustedIssuers(setting: unknown): TrustedIssuer[] {
   if (data) return data;
   const [{ path, message }] = error.issues;
   throw new RangeError(`TRUSTED_ISSUERS${z.core.toDotPath(path)}: ${message}.`);
+}
+
+/** A token's claims, completed from UserInfo. Each source can verify only the address that it states itself. */
+export function withUserInfo(
+  token: Record<string, unknown>,
+  userInfo: Record<string, unknown>,
+): Record<string, unknown> {
+  const email = token['email'] ?? userInfo['email'];
+  const relevant = (claims: Record<string, unknown>): Record<string, unknown> => {
+    const { email: stated, email_verified: _, xms_edov: __, ...others } = claims;
+    return stated === email ? claims : others;
+  };
+  return { ...relevant(userInfo), ...relevant(token) };
 }
 
 /** The caller that verified claims stand for. Without a matching rule, it has only an ID. */

@@ -11,7 +11,7 @@ import { readInput, readOptionalBody } from '../http/body.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { PreferHeader, preferredWait, waitForEnd } from '../http/wait.ts';
-import { OptionChanges, readChanges, wakeJobs } from '../jobs/jobs.ts';
+import { OptionChanges, readChanges, submitJob } from '../jobs/jobs.ts';
 import { example } from '../openapi/examples.ts';
 import {
   type AppEnv,
@@ -153,14 +153,17 @@ async function postPlan(context: Context<AppEnv>, service: Service): Promise<Res
   const [id, job] = [`dpl_${made}`, drawId('job', service)];
   const { solverVersion } = service;
   const row = { plan: id, job, createdAt: service.now(), solverVersion };
-  await store.db.batch(planDeployment(store, known, request, row, { sharesSnapshot: true }));
-  await wakeJobs(context, service);
+  const creation = planDeployment(store, known, request, row, { sharesSnapshot: true });
+  await submitJob(context, service, job, request, creation);
   context.header('Location', planPath(made, context));
   if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);
   const ended = await waitForEnd(store, job, wait ?? 0);
   const plan = await deploymentPlan(store, known.deployment.id, id);
   if (!plan) throw new RequestProblem('not-found', 'The deployment was deleted.');
-  return context.json(planShown(plan, known.deployment, service.now()), ended?.endedAt ? 200 : 202);
+  return context.json(
+    planShown(plan, known.deployment, service.now()),
+    ended?.endedAt && wait !== undefined ? 200 : 202,
+  );
 }
 
 /** The problem for options that do not fit the snapshot. They may have been stored for an earlier one. */

@@ -23,13 +23,19 @@ export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, '
     if (error instanceof RequestProblem) {
       if (error.cause) log({ level: 'error', request: context.get('requestId'), ...faultOf(error.cause) });
       context.set('refusal', error.refusal);
+      context.set('problem', error);
       const body = problemBody(error.code, error.detail, error.input);
       return problemResponse(body, { ...(body.status === 503 && RETRY_AFTER), ...error.headers });
     }
+    if (error.name === 'AbortError' && context.req.raw.signal.aborted)
+      return new Response(null, { status: CLIENT_CLOSED_REQUEST });
     if (databaseFault(error) !== null) return databaseUnavailable(error, context, log);
     return internalError(error, context, log);
   });
 }
+
+/** Only the log and the metrics see this status, which nginx introduced. */
+const CLIENT_CLOSED_REQUEST = 499;
 
 /** The default retry delay of a 503. */
 const RETRY_AFTER = { 'Retry-After': '5' };
@@ -37,6 +43,7 @@ const RETRY_AFTER = { 'Retry-After': '5' };
 /** A database fault is temporary, so the response asks for a retry. */
 function databaseUnavailable(error: Error, context: Context<AppEnv>, log: Service['log']): Response {
   log({ level: 'error', request: context.get('requestId'), ...faultOf(error) });
+  context.set('problem', { code: 'database-unavailable' });
   const { example } = problemKind('database-unavailable');
   return problemResponse(problemBody('database-unavailable', example), RETRY_AFTER);
 }
@@ -45,6 +52,7 @@ function databaseUnavailable(error: Error, context: Context<AppEnv>, log: Servic
 function internalError(error: Error, context: Context<AppEnv>, log: Service['log']): Response {
   const request = context.get('requestId');
   log({ level: 'error', request, ...faultOf(error) });
+  context.set('problem', { code: 'internal-error' });
   const body = problemBody(
     'internal-error',
     'An internal error occurred. Include the instance value when you report it.',

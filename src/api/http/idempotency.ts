@@ -53,7 +53,8 @@ async function once(
   const store = storeOf(context);
   const wanted: Claim = {
     operation,
-    keyDigest: await sha256(key),
+    // A caller that is limited to some deployments cannot read what others created, so it has keys of its own.
+    keyDigest: await sha256(store.reach ? `${store.reach.actor}\n${key}` : key),
     bodyDigest: await (digest?.() ?? sha256(await readBytes(context.req.raw.clone()))),
     resource: newId().replaceAll('-', ''),
     holder: context.get('requestId'),

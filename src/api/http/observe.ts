@@ -1,13 +1,13 @@
 import type { MiddlewareHandler } from 'hono';
 import { routePath } from 'hono/route';
 import { databaseFault } from '../../store/fault.ts';
-import type { AppEnv } from '../openapi/operation.ts';
+import type { Actor, AppEnv } from '../context.ts';
 import type { RateLimit, Service } from '../service.ts';
 
 /** Gives every request an ID, and logs one line for each response. */
 export function observe({ log, newId }: Pick<Service, 'log' | 'newId'>): MiddlewareHandler<AppEnv> {
   return async (context, next) => {
-    const request = newId();
+    const [request, start] = [newId(), performance.now()];
     context.set('requestId', request);
     await next();
     context.res.headers.set('Restow-Request-Id', request);
@@ -15,12 +15,19 @@ export function observe({ log, newId }: Pick<Service, 'log' | 'newId'>): Middlew
     if (limits) setRateLimit(context.res.headers, limits);
     const { status } = context.res;
     const route = routePath(context, -1);
+    const actor: Actor | undefined = context.get('actor');
+    const problem = context.get('problem');
     log({
       level: status >= 500 ? 'error' : 'info',
       request,
       method: context.req.method,
       route: route === '/*' ? null : route,
       status,
+      tenant: actor?.tenant,
+      caller: actor?.id,
+      durationMs: Math.round(performance.now() - start),
+      problem: problem?.code,
+      claims: problem?.claims,
       cache: context.get('cache'),
       work: context.get('work'),
       rejected: context.get('rejected'),
@@ -36,10 +43,22 @@ function setRateLimit(headers: Headers, { limit, windowSeconds, remaining, reset
 }
 
 /**
- * The parts of an error that are safe to log: the database's message and the code location. Other messages may
- * quote the input.
+ * The parts of an error that are safe to log: the database's message, the error's code and its location. Other
+ * messages may quote the input.
  */
-export function faultOf(error: unknown): { fault: string; at?: string } {
+export function faultOf(error: unknown): { fault: string; code?: string; at?: string } {
+  const code = errorCode(error);
+  return { ...describe(error), ...(code && { code }) };
+}
+
+/** The first code in a chain of causes, such as an SQLSTATE or `ECONNRESET`. */
+export function errorCode(error: unknown, depth = 4): string | undefined {
+  const { code, cause } = Object(error);
+  if (typeof code === 'string' && /^[A-Z\d_]{1,60}$/.test(code)) return code;
+  return cause && depth > 0 ? errorCode(cause, depth - 1) : undefined;
+}
+
+function describe(error: unknown): { fault: string; at?: string } {
   const database = databaseFault(error);
   if (database !== null) return { fault: `database: ${database}` };
   if (!(error instanceof Error)) return { fault: typeof error };

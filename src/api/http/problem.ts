@@ -184,11 +184,19 @@ export class RequestProblem extends Error {
   readonly headers: Record<string, string>;
   /** The check of the credentials that failed. It is logged, and kept from the caller. */
   readonly refusal: string | undefined;
+  /** For the log: the names of the claims that matched no rule. */
+  readonly claims: string | undefined;
 
   constructor(
     code: ProblemCode,
     detail: string,
-    more: { input?: InputErrors; headers?: Record<string, string>; cause?: unknown; refusal?: string } = {},
+    more: {
+      input?: InputErrors;
+      headers?: Record<string, string>;
+      cause?: unknown;
+      refusal?: string;
+      claims?: string;
+    } = {},
   ) {
     super(`${code}: ${detail}`, { cause: more.cause });
     this.name = 'RequestProblem';
@@ -197,6 +205,7 @@ export class RequestProblem extends Error {
     this.input = more.input;
     this.headers = more.headers ?? {};
     this.refusal = more.refusal;
+    this.claims = more.claims;
   }
 }
 

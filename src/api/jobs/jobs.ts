@@ -1,12 +1,14 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { createJob } from '../../jobs/create-job.ts';
+import { endFromCache } from '../../jobs/next-step.ts';
 import { sha256 } from '../../model/canonical.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { Options } from '../../model/options.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { parseDays } from '../../planning/settings/text.ts';
 import { jobText, type NewJob } from '../../store/jobs.ts';
+import type { Statement } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { readInput, readOptionalBody } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
@@ -21,7 +23,7 @@ import {
   operation,
   textHeader,
 } from '../openapi/operation.ts';
-import { PlanRequest as PlanRequestSchema } from '../plans/plans.ts';
+import { PlanBody } from '../plans/plans.ts';
 import { requireCapacity } from '../plans/solving.ts';
 import { requestBody, WITH_SCORES } from '../requests/format.ts';
 import { requestReader } from '../requests/reader.ts';
@@ -74,7 +76,7 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
         'Plans in the background. A first plan is available early and then improves. The final plan is identical to that of `POST /v1/plans`.',
       request: {
         headers: PreferHeader,
-        body: requestBody(PlanRequestSchema, { snapshot: example.snapshot }),
+        body: requestBody(PlanBody, { snapshot: example.snapshot }),
       },
       responses: accepted,
     },
@@ -137,15 +139,30 @@ async function answerNew(
   const made = madeId(context, service);
   const id = `job_${made}`;
   const { solverVersion } = service;
-  await store.db.batch(createJob(store, request, { id, createdAt: service.now(), solverVersion, ...more }));
-  await wakeJobs(context, service);
+  const creation = createJob(store, request, { id, createdAt: service.now(), solverVersion, ...more });
+  await submitJob(context, service, id, request, creation);
   context.header('Location', jobPath(made));
   if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);
   const job = await waitForEnd(store, id, wait ?? 0);
   if (!job) throw notFound(context);
-  if (job.endedAt !== null) return jobAnswer(context, job, hasScores ? request : undefined);
+  if (job.endedAt !== null && wait !== undefined)
+    return jobAnswer(context, job, hasScores ? request : undefined);
   context.header('Retry-After', '1');
   return context.json(metadataOf(job), 202);
+}
+
+/** Stores a new job, and queues it unless its plan is cached. @param creation the statements that create it */
+export async function submitJob(
+  context: Context<AppEnv>,
+  service: Service,
+  id: string,
+  request: PlanRequest,
+  creation: [Statement, ...Statement[]],
+): Promise<void> {
+  const store = storeOf(context);
+  const ending = await endFromCache(service, store, id, request);
+  await store.db.batch([...creation, ...ending]);
+  await (ending.length > 0 ? service.wakeEvents() : wakeJobs(context, service));
 }
 
 /** The job is already stored, so a failure to wake the dispatcher only delays it. */

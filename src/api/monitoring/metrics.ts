@@ -8,12 +8,12 @@ import { type AppEnv, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 /**
- * GET /metrics. Every value comes from the database, because a counter in memory would differ between isolates.
- * Requests are counted by Cloudflare and in the log.
+ * GET /metrics. The gauges come from the database. Only `restow serve` also counts requests, because on Cloudflare a
+ * counter in memory would differ between isolates.
  */
 export function metrics(
   app: OpenAPIHono<AppEnv>,
-  { now, db }: Pick<Service, 'now'> & Partial<Pick<Service, 'db'>>,
+  { now, db, requestMetrics }: Pick<Service, 'now' | 'requestMetrics'> & Partial<Pick<Service, 'db'>>,
 ): void {
   operation(
     app,
@@ -41,7 +41,8 @@ export function metrics(
       const byState = new Map(states.map(({ state, jobs }) => [state, jobs]));
       const waiting = waitingSince === null ? 0 : (now() - waitingSince) / 1000;
       const size = db ? [sizeMetric(await databaseBytes(db))] : [];
-      return new Response(metricsText([jobsMetric(byState), waitingMetric(waiting), ...size]), {
+      const requests = requestMetrics?.(context.get('actor').tenant) ?? [];
+      return new Response(metricsText([jobsMetric(byState), waitingMetric(waiting), ...size, ...requests]), {
         headers: { 'Content-Type': METRICS_TYPE, 'Cache-Control': 'no-store' },
       });
     },

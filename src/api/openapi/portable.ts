@@ -14,6 +14,7 @@ export function portable(exact: object): Document {
   eventStreamsAsText(document);
   setAsideSettings(document);
   setAsideForms(document);
+  jobInputAsRequest(document);
   for (const schema of reachable(document)) {
     relaxScalarUnion(schema);
     relaxTuple(schema);
@@ -24,6 +25,7 @@ export function portable(exact: object): Document {
   for (const schema of receivedSchemas(document)) if (schema.properties) schema.additionalProperties = true;
   nameEnumConstants(document);
   for (const schema of reachable(document)) typeOptionalScalars(document, schema);
+  wrapOptionalContainers(document);
   const { Key, Ticket, Replicas, Reserve } = document.components.schemas;
   // ogen gives these names to the security schemes.
   Key['x-ogen-name'] = 'APIKey';
@@ -68,6 +70,29 @@ function setAsideForms({ paths, components: { schemas } }: Document): void {
     operation.description += ' `x-form` lists the fields of a `multipart/form-data` body.';
   }
   delete schemas['RequestForm'];
+}
+
+/** A job's input has the type of a request, so that a client can send it again. */
+function jobInputAsRequest({ paths, components }: Document): void {
+  for (const body of Object.values(paths['/v1/jobs/{id}/input']['get'].responses['200'].content ?? {}))
+    body.schema = { $ref: '#/components/schemas/PlanRequest', required: ['snapshot'] };
+  delete components.schemas['JobInput'];
+}
+
+/**
+ * openapi-generator's Java client sends an unset list or map as an empty one, unless it stands in `allOf`.
+ * `x-nullable` has the same effect, but makes the Python client send null.
+ */
+function wrapOptionalContainers(document: Document): void {
+  const sent = operationsOf(document.paths).flatMap(({ requestBody }) =>
+    Object.values(requestBody?.content ?? {}).map(({ schema }) => schema),
+  );
+  for (const { properties = {}, required = [] } of reachable(document, sent))
+    for (const [name, { description, ...property }] of Object.entries(properties)) {
+      const { type, properties: fields } = resolve(document, property);
+      if (!required.includes(name) && (type === 'array' || (type === 'object' && !fields)))
+        properties[name] = { allOf: [property], ...(description && { description }) };
+    }
 }
 
 /** Generators reject "string or number", or wrap it in a class. Left untyped, both pass. `x-types` keeps the types. */

@@ -9,6 +9,7 @@ export interface Schema {
   additionalProperties?: Schema | boolean;
   items?: Schema;
   prefixItems?: Schema[];
+  allOf?: Schema[];
   anyOf?: Schema[];
   oneOf?: Schema[];
   discriminator?: { propertyName: string };
@@ -53,13 +54,22 @@ export function reachable(
 ): Set<Schema> {
   const found = new Set(roots);
   // A Set's iterator also visits what is added on the way.
-  for (const { $ref, properties = {}, additionalProperties, items, anyOf = [], oneOf = [] } of found) {
+  for (const {
+    $ref,
+    properties = {},
+    additionalProperties,
+    items,
+    allOf = [],
+    anyOf = [],
+    oneOf = [],
+  } of found) {
     const target = $ref && resolve(document, { $ref });
     for (const child of [
       target,
       additionalProperties,
       items,
       ...Object.values(properties),
+      ...allOf,
       ...anyOf,
       ...oneOf,
     ])

@@ -33,8 +33,8 @@ export function explanations(app: OpenAPIHono<AppEnv>, service: Service): void {
       const body = await readBody(context.req.raw, service.maxBodyBytes);
       const { reasons, ...request } = readInput(body, readExplanationRequest);
       requireCapacity(service, request.snapshot);
-      const { explanation, rejected } = await whileSolving(context, service, () =>
-        service.explain(request, reasons),
+      const { explanation, rejected } = await whileSolving(context, service, (caller) =>
+        service.explain(request, reasons, caller),
       );
       context.set('work', explanation.plan.work + explanation.work);
       context.set('rejected', rejected.length);

@@ -8,12 +8,13 @@ import { structureOf } from '../../model/input/structure.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { LIMITS } from '../../model/limits.ts';
 import { inForce } from '../../model/options/in-force.ts';
-import { Options, resolveOptions } from '../../model/options.ts';
+import { resolveOptions } from '../../model/options.ts';
 import { PlanClaim } from '../../model/plan.ts';
 import { type PlanRequest, questionErrors } from '../../model/read-question.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
-import { refKey, Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { refKey, workloadKey } from '../../model/snapshot.ts';
 import { WorkloadRef } from '../../model/values/names.ts';
+import { requestFields } from '../requests/format.ts';
 
 export const SCORE_FIELDS = {
   plan: PlanClaim.optional().describe(
@@ -27,7 +28,8 @@ export const SCORE_FIELDS = {
 };
 
 export const ScoreRequest = z
-  .strictObject({ snapshot: Snapshot, options: Options.optional(), ...SCORE_FIELDS })
+  .strictObject(requestFields(SCORE_FIELDS))
+  .omit({ scores: true })
   .meta({ id: 'ScoreRequest', description: 'A plan request and the replicas to score.' });
 
 const checkOthers = structureOf(z.strictObject(SCORE_FIELDS), AMOUNT_RULES);

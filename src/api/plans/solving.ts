@@ -1,4 +1,5 @@
 import type { Context } from 'hono';
+import type { Caller } from '../../jobs/runner.ts';
 import { totalReplicas } from '../../model/replicas/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { RequestProblem } from '../http/problem.ts';
@@ -12,9 +13,10 @@ import type { Service } from '../service.ts';
 export async function whileSolving<T>(
   context: Context<AppEnv>,
   { keys, solving }: Pick<Service, 'keys' | 'solving'>,
-  solve: () => Promise<T>,
+  solve: (caller: Caller) => Promise<T>,
 ): Promise<T> {
-  if (keys === 'off' || !solving) return solve();
+  const caller = { tenant: context.get('actor')?.tenant, signal: context.req.raw.signal };
+  if (keys === 'off' || !solving) return solve(caller);
   const [key, request] = [context.get('actor').id, context.get('requestId')];
   if (!(await solving.begin(key, request).catch(() => true)))
     throw new RequestProblem(
@@ -23,7 +25,7 @@ export async function whileSolving<T>(
       { headers: { 'Retry-After': '5' } },
     );
   try {
-    return await solve();
+    return await solve(caller);
   } finally {
     await solving.end(key, request).catch(() => undefined);
   }

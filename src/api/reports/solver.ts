@@ -13,7 +13,7 @@ import type { Statement } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { wakeJobs } from '../jobs/jobs.ts';
+import { submitJob } from '../jobs/jobs.ts';
 import { type Cache, openCache, solveOnce } from '../plans/cache.ts';
 import type { Service } from '../service.ts';
 
@@ -52,13 +52,13 @@ export async function startJob(
   others: readonly Statement[] = [],
 ): Promise<void> {
   const store = storeOf(context);
+  const request = { snapshot, options: withDefaults(snapshot, options) };
   const made = { id, createdAt: service.now(), solverVersion: service.solverVersion };
-  await store.db
-    .batch([...createJob(store, { snapshot, options: withDefaults(snapshot, options) }, made), ...others])
-    .catch(async (error) => {
+  await submitJob(context, service, id, request, [...createJob(store, request, made), ...others]).catch(
+    async (error) => {
       if (!(await jobById(store, id))) throw error;
-    });
-  await wakeJobs(context, service);
+    },
+  );
 }
 
 /** Solves the plans of one report through the cache of `POST /v1/plans`. */

@@ -76,6 +76,12 @@ export const ReportRequest = z
       'Either `objects` with prices and settings, or a `snapshot`. An option may stand in `options` or under its own name.',
   });
 
+/** The fields of a route's JSON body. Its own come early, where generated Python classes take them by position. */
+export function requestFields<Own extends Fields>(own: Own): typeof ReportRequest.shape & Own {
+  const { snapshot, options, ...others } = ReportRequest.shape;
+  return { snapshot, options, ...own, ...others };
+}
+
 const file = (description: string) => z.string().meta({ format: 'binary', description }).optional();
 
 const RequestForm = z

@@ -1,7 +1,6 @@
 import org.openapitools.client.ApiClient;
 import org.openapitools.client.api.JobsApi;
 import org.openapitools.client.api.PlansApi;
-import org.openapitools.client.model.KeyRequest;
 import org.openapitools.client.model.PlanRequest;
 
 public class Main {
@@ -10,11 +9,7 @@ public class Main {
     client.setBearerToken(System.getenv("RESTOW_KEY"));
     var request = PlanRequest.fromJson(System.getenv("REQUEST"));
     request.getSnapshot().getNodes().get(0).setPricePerHour("10.5");
-    // This generator sends unset lists as empty ones, and an empty target is still a target.
-    request.getOptions().setTarget(null);
-    if (new KeyRequest().toJson().contains("deployments")) {
-      throw new AssertionError("An unset limit of a key must not be sent.");
-    }
+    FirstCalls.check(client);
     var plan = new PlansApi(client).createPlan(request);
     var jobs = new JobsApi(client);
     var id = jobs.createJob(request, null, null).getId();

@@ -1,5 +1,5 @@
 /** The metrics that a process keeps in memory. */
-import type { Labels, Metric } from '../../src/network/metrics-text.ts';
+import type { Labels, Metric } from './metrics-text.ts';
 
 export class Counter implements Metric {
   readonly type = 'counter';
