@@ -16,7 +16,8 @@ export function placedBy(problem: Problem, schedule: Schedule): Map<number, numb
   return placed;
 }
 
-function shift(counts: Map<number, number>, location: number, count: number): void {
+/** Adds replicas to a location, or removes them. */
+export function shift(counts: Map<number, number>, location: number, count: number): void {
   const left = (counts.get(location) ?? 0) + count;
   if (left === 0) counts.delete(location);
   else counts.set(location, left);

@@ -22,7 +22,15 @@ export function pathRules(problem: Problem): PathRule[] {
 
 /** The microseconds over the stated limit at the start; 0 if it is kept, Infinity if some latency is unknown. */
 export function excessAtStart(problem: Problem, { workloads, limit }: PathLimit): number {
-  const starts = workloads.map((workload) => startsOf(problem, workload));
+  return pathExcess(
+    problem,
+    limit,
+    workloads.map((workload) => startsOf(problem, workload)),
+  );
+}
+
+/** The same for these locations of each workload of a path. */
+export function pathExcess(problem: Problem, limit: number, starts: readonly ReadonlySet<number>[]): number {
   const isUnknown = starts.some(
     (places, step) =>
       step > 0 && [...starts[step - 1]].some((from) => [...places].some((to) => problem.delay(from, to) < 0)),

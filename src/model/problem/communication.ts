@@ -3,6 +3,9 @@ import type { Problem } from '../problem.ts';
 import type { Communication } from './objective-terms.ts';
 
 type Calls = Pick<Problem, 'traffic' | 'replicas' | 'locations'>;
+type Network = Calls & Pick<Problem, 'roundTrip' | 'longestRoundTrip'>;
+/** The price of one of so many equal shares of a call's stress, by its round trip in microseconds. */
+type DelayPrice = (stress: number, shares: number) => (time: number) => number;
 
 /** Prices of all pairs of locations are cached up to this many. */
 const MOST_CACHED = 4_000_000;
@@ -12,26 +15,33 @@ const MOST_CACHED = 4_000_000;
  * @param moneyUnit 10⁻¹² of the currency in one money unit
  */
 export function communicationOf(
-  network: Calls & Pick<Problem, 'roundTrip' | 'longestRoundTrip'>,
+  network: Network,
   moneyUnit: bigint,
   scale: CommunicationScale,
   billed?: Communication,
 ): Communication | undefined {
   if (scale.price === 0n) return billed && { ...billed, billed };
-  const { traffic, replicas, roundTrip, longestRoundTrip } = network;
   const step = Number(scale.price / moneyUnit);
-  const steps = traffic.map(({ from, to, stress }) =>
-    scale.stepsOf(BigInt(stress), BigInt(replicas[from]) * BigInt(replicas[to])),
-  );
-  const delayPrice = (call: number, g: number, h: number): number => {
-    const time = roundTrip(g, h);
-    return step * steps[call](time < 0 ? longestRoundTrip : time);
+  const priceFor: DelayPrice = (stress, shares) => {
+    const steps = scale.stepsOf(BigInt(stress), BigInt(shares));
+    return (time) => step * steps(time);
   };
-  const delay = pairCosts(network, delayPrice, step * Number(scale.weight));
+  const delay = delayCosts(network, priceFor, step * Number(scale.weight));
   if (!billed) return { ...delay, delay };
   const both = (call: number, g: number, h: number): number =>
-    delayPrice(call, g, h) + billed.price(call, g, h);
+    delay.price(call, g, h) + billed.price(call, g, h);
   return { ...billed, ...pairCosts(network, both, delay.most + billed.most), billed, delay };
+}
+
+/** The cost of bytes in flight. */
+export function delayCosts(network: Network, priceFor: DelayPrice, most: number): Communication {
+  const { traffic, replicas, roundTrip, longestRoundTrip } = network;
+  const prices = traffic.map(({ from, to, stress }) => priceFor(stress, replicas[from] * replicas[to]));
+  const price = (call: number, g: number, h: number): number => {
+    const time = roundTrip(g, h);
+    return prices[call](time < 0 ? longestRoundTrip : time);
+  };
+  return pairCosts(network, price, most);
 }
 
 /** A cost per pair of replicas, with its prices cached where they are few enough. */

@@ -4,7 +4,7 @@ import { type Communication, costOfCall, formatCommunication } from '../../model
 import type { Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { placedBy } from '../communication.ts';
-import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
 
 /** The number of calls with a latency limit, and how many of them keep it before and after the schedule. */
 export function callsKept(problem: Problem, schedule: Schedule): Plan['calls'] {
@@ -17,38 +17,31 @@ export function callsKept(problem: Problem, schedule: Schedule): Plan['calls'] {
  * @returns microseconds; 0 if the limit is kept, Infinity if the latency is unknown, [call]
  */
 export function plainExcesses(problem: Problem, schedule: Schedule): number[] {
-  const places = locationsOf(problem, schedule);
-  return Array.from(problem.callLimit, (limit, call) => {
-    const callees = places[problem.callTo[call]];
-    // `nearest` needs the closest callee within the limit, and `all` the farthest.
-    const choose = problem.callNearest[call] ? Math.min : Math.max;
-    let worst = 0;
-    for (const g of places[problem.callFrom[call]]) {
-      const reached = callees.map((h) => delayOf(problem, g, h)).reduce((a, b) => choose(a, b));
-      worst = Math.max(worst, reached - limit);
-    }
-    return worst;
-  });
+  const placed = problem.callLimit.length > 0 ? placedBy(problem, schedule) : [];
+  return Array.from(problem.callLimit, (_, call) => plainExcess(problem, call, placed));
+}
+
+/** The same for one call. @param placed replicas per location, [workload] */
+export function plainExcess(
+  problem: Problem,
+  call: number,
+  placed: readonly ReadonlyMap<number, number>[],
+): number {
+  // `nearest` needs the closest callee within the limit, and `all` the farthest.
+  const isNearest = problem.callNearest[call] === 1;
+  let worst = 0;
+  for (const g of placed[problem.callFrom[call]].keys()) {
+    let reached = isNearest ? Number.POSITIVE_INFINITY : 0;
+    for (const h of placed[problem.callTo[call]].keys())
+      reached = (isNearest ? Math.min : Math.max)(reached, delayOf(problem, g, h));
+    worst = Math.max(worst, reached - problem.callLimit[call]);
+  }
+  return worst;
 }
 
 function delayOf(problem: Problem, g: number, h: number): number {
   const delay = problem.delay(g, h);
   return delay < 0 ? Number.POSITIVE_INFINITY : delay;
-}
-
-/** Locations with at least one replica in the end, [workload]. */
-function locationsOf(problem: Problem, schedule: Schedule): number[][] {
-  const { groupCount, groupNode, groupWorkload, location } = problem;
-  const left = groupCount.slice();
-  const places = Array.from({ length: problem.workloads }, () => new Set<number>());
-  for (const [group, target, , count] of rowsOf(schedule)) {
-    left[group] -= count;
-    places[groupWorkload[group]].add(location[target]);
-  }
-  for (let group = 0; group < problem.groups; group++) {
-    if (left[group] > 0) places[groupWorkload[group]].add(location[groupNode[group]]);
-  }
-  return places.map((set) => [...set]);
 }
 
 /** The communication cost before and after a schedule; undefined without data on traffic or latency. */

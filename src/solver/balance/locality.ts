@@ -1,0 +1,138 @@
+/** The measure of a placement's calls: the latency limits that it misses, and then its bytes in flight. */
+import { delayCosts } from '../../model/problem/communication.ts';
+import type { Problem, Schedule } from '../../model/problem.ts';
+import { TrafficCosts } from '../bill/traffic-costs.ts';
+import { placedBy, shift } from '../communication.ts';
+import { pathExcess } from '../path-latency.ts';
+import { plainExcess } from '../plan/calls.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { sum } from '../sum.ts';
+import { Spread } from './spread.ts';
+
+/** Bytes in flight are scaled to integers that add up to about this much at worst, so that undoing a change is exact. */
+const MOST_BYTES = 2 ** 36;
+/** The cost of one missed limit. */
+export const MISSED_LIMIT = 4 * MOST_BYTES;
+
+type Placed = readonly Map<number, number>[];
+
+interface Limit {
+  readonly workloads: readonly number[];
+  isMissed(placed: Placed): boolean;
+}
+
+/** The limits of calls and paths that are missed at the start. The rules keep all others met. */
+function missedLimits(problem: Problem): Limit[] {
+  const { callFrom, callTo, paths } = problem;
+  const limits = [
+    ...Array.from(
+      callFrom,
+      (from, call): Limit => ({
+        workloads: [from, callTo[call]],
+        isMissed: (placed) => plainExcess(problem, call, placed) > 0,
+      }),
+    ),
+    ...paths.map(
+      ({ workloads, limit }): Limit => ({
+        workloads,
+        isMissed: (placed) =>
+          pathExcess(
+            problem,
+            limit,
+            workloads.map((w) => new Set(placed[w].keys())),
+          ) > 0,
+      }),
+    ),
+  ];
+  const start = limits.length > 0 ? placedBy(problem, EMPTY_SCHEDULE) : [];
+  return limits.filter(({ isMissed }) => isMissed(start));
+}
+
+/** Whether the measure can tell two placements apart. */
+export function hasLocality(problem: Problem): boolean {
+  const { locations, traffic, longestRoundTrip } = problem;
+  return locations > 1 && (traffic.length * longestRoundTrip > 0 || missedLimits(problem).length > 0);
+}
+
+export class Locality {
+  readonly #location: Int32Array;
+  readonly #bytes: TrafficCosts;
+  readonly #limitsOf: readonly Limit[][];
+  readonly #missed: Set<Limit>;
+  /** Kept up to date only for the workloads of `#limitsOf`. */
+  readonly #placed: Placed;
+  #limitsTested = 0;
+  readonly spread: Spread;
+  /** The workloads that it shares traffic or a missed limit with, [workload]. */
+  readonly partners: readonly number[][];
+
+  /** @param zone numbered from 0, [node] */
+  constructor(problem: Problem, schedule: Schedule, zone: readonly number[]) {
+    const { traffic, longestRoundTrip, replicas } = problem;
+    const scale = MOST_BYTES / Math.max(1, longestRoundTrip * sum(traffic.map(({ stress }) => stress)));
+    const costs = delayCosts(
+      problem,
+      (stress, shares) => (time) => Math.ceil((scale * stress * time) / shares),
+      MOST_BYTES,
+    );
+    const limits = missedLimits(problem);
+    this.#location = problem.location;
+    this.#bytes = new TrafficCosts(problem, costs, schedule);
+    this.#placed = placedBy(problem, schedule);
+    this.#missed = new Set(limits.filter(({ isMissed }) => isMissed(this.#placed)));
+    this.#limitsOf = Array.from(replicas, () => []);
+    for (const limit of limits) for (const w of limit.workloads) this.#limitsOf[w].push(limit);
+    this.spread = new Spread(problem, schedule, zone);
+    this.partners = costs.callsOf.map((calls, w) =>
+      [
+        ...calls.flatMap((call) => [traffic[call].from, traffic[call].to]),
+        ...this.#limitsOf[w].flatMap(({ workloads }) => workloads),
+      ].filter((other) => other !== w),
+    );
+  }
+
+  get bytes(): number {
+    return this.#bytes.total;
+  }
+
+  get total(): number {
+    return this.#missed.size * MISSED_LIMIT + this.#bytes.total;
+  }
+
+  /** The work units since the last call. */
+  takeWork(): number {
+    const work = this.#bytes.takeEvaluations() / 32 + this.#limitsTested / 4;
+    this.#limitsTested = 0;
+    return work;
+  }
+
+  /** Moves one replica from one node to another. */
+  shift(workload: number, from: number, to: number): void {
+    const [g, h] = [this.#location[from], this.#location[to]];
+    this.spread.shift(workload, from, to);
+    if (g === h) return;
+    this.#bytes.shift(workload, g, h, 1);
+    this.#shiftLimits(workload, g, h);
+  }
+
+  /** The change of `total` that `shift` would make. */
+  difference(workload: number, from: number, to: number): number {
+    const [g, h] = [this.#location[from], this.#location[to]];
+    if (g === h) return 0;
+    this.#shiftLimits(workload, g, h);
+    const missed = this.#missed.size;
+    this.#shiftLimits(workload, h, g);
+    return (missed - this.#missed.size) * MISSED_LIMIT + this.#bytes.difference(workload, g, h);
+  }
+
+  #shiftLimits(workload: number, g: number, h: number): void {
+    const limits = this.#limitsOf[workload];
+    if (limits.length === 0) return;
+    shift(this.#placed[workload], g, -1);
+    shift(this.#placed[workload], h, 1);
+    this.#limitsTested += limits.length;
+    for (const limit of limits)
+      if (limit.isMissed(this.#placed)) this.#missed.add(limit);
+      else this.#missed.delete(limit);
+  }
+}
