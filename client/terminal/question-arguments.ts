@@ -56,6 +56,13 @@ const NAMED_FLAGS = {
     'WHEN',
     `when latency limits hold: ${LATENCY_MODES.join(', ')} (default: slots)`,
   ),
+  'keep-latency': toggle('keepLatency', true, 'let no call get slower than today, or than the floor'),
+  'latency-floor': option(
+    'latencyFloorMicroseconds',
+    'MICROSECONDS',
+    'with --keep-latency: the latency that any call may reach (default: 1000)',
+  ),
+  'allow-overload': toggle('keepLoad', false, 'ignore the load that local routing puts on single replicas'),
   'work-limit': option('workLimit', 'N', 'maximum work units, 1 to 3 microseconds each'),
   from: {
     ...option('from', 'PLAN', 'keep the moves of this saved plan, unless another plan is clearly better'),

@@ -7,6 +7,7 @@ import type { SideRules } from './problem/forms.ts';
 import type { Communication, Preferences, Repair } from './problem/objective-terms.ts';
 import type { Reserve } from './problem/reserve-form.ts';
 import type { Room } from './problem/room-form.ts';
+import type { LocalRouting } from './problem/routing-form.ts';
 import type { Traffic } from './problem/traffic.ts';
 import type { TypeLimit } from './problem/type-limit.ts';
 
@@ -119,13 +120,17 @@ export interface Problem extends SideRules, Links {
   /** Name of replica i = 0 … groupCount-1 of a group, in the order in which they are moved. Made on demand. */
   replicaName(group: number, i: number): string;
 
-  /** Calls with a latency limit whose two workloads both have replicas, sorted by from, then to. */
+  /** Calls with a latency limit and no local route whose two workloads both have replicas, sorted by from, then to. */
   readonly callFrom: Int32Array;
   readonly callTo: Int32Array;
   /** Microseconds, [call]. */
   readonly callLimit: Float64Array;
   /** 1: each calling replica needs one callee within the limit (`nearest`), [call]. */
   readonly callNearest: Uint8Array;
+  /** 1 where the limit is that of `keepLatency`, which nobody misses by starting beyond it, [call]. */
+  readonly callUnstated?: Uint8Array | undefined;
+  /** Undefined where no workload has a local route. */
+  readonly routing?: LocalRouting | undefined;
   /** Paths with a latency limit whose workloads all have replicas, sorted by name. */
   readonly paths: readonly PathLimit[];
   /** Microseconds from location g to h; -1 when unknown. */
@@ -196,13 +201,13 @@ export interface PathLimit {
 }
 
 /** Whether any call or path has a latency limit. */
-export function hasLatencyLimits({ callFrom, paths }: Problem): boolean {
-  return callFrom.length + paths.length > 0;
+export function hasLatencyLimits({ callFrom, paths, routing }: Problem): boolean {
+  return callFrom.length + paths.length + (routing?.limits.length ?? 0) > 0;
 }
 
-/** Whether there are path or bandwidth limits, which involve several workloads and nodes at once. */
-export function isNetworked({ paths, links }: Problem): boolean {
-  return paths.length + links.length > 0;
+/** Whether there are limits on paths, bandwidth or local routes, which involve several workloads and nodes at once. */
+export function isNetworked({ paths, links, routing }: Problem): boolean {
+  return paths.length + links.length + (routing ? routing.limits.length + routing.loads.length : 0) > 0;
 }
 
 /** Whether a replica of the group may arrive on the node, ignoring capacity and other replicas. */

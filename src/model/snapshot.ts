@@ -4,6 +4,7 @@ import { Alternatives, Defaults } from './cluster-facts.ts';
 import { LIMITS } from './limits.ts';
 import { Bandwidth } from './network/bandwidth.ts';
 import { LatencyPath } from './network/paths.ts';
+import { Routing } from './network/routing.ts';
 import { ObservedPeak } from './replicas/observed-peak.ts';
 import { LabelKey, Labels, LabelValue } from './scheduling/labels.ts';
 import { DisruptionBudget, Quota } from './scheduling/namespace-rules.ts';
@@ -211,6 +212,7 @@ export const Workload = z
         'Pod priority. Workloads below the option `ignorePriorityBelow` are placeholders. Default 0.',
       ),
     labels: Labels.optional().describe('Pod labels, matched by selectors.'),
+    routing: Routing.optional(),
     spot: Spot.optional(),
     nodeSelector: z
       .record(LabelKey, LabelValue)
@@ -277,7 +279,7 @@ export const Call = z
       .enum(REACHES)
       .optional()
       .describe(
-        '`all` (default): the limit holds between all pairs of replicas. `nearest`: each caller needs one callee within it, and its traffic goes to the nearest.',
+        "`all`: the limit holds between all pairs of replicas. `nearest`: each caller needs one callee within it, and its traffic goes to the nearest. Default: the callee's `routing`, or else `all`.",
       ),
     stress: Quantity.optional().describe('Bytes per second, as the average of both directions.'),
   })

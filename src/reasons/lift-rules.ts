@@ -11,6 +11,7 @@ import { nodeNotReady, nodeUnschedulable, pricedTarget } from './rules/nodes.ts'
 import { pathLatency } from './rules/path-latency.ts';
 import { peakUsage } from './rules/peaks.ts';
 import { podAffinity, podAntiAffinity, spotAllowed, spotShare, topologySpread } from './rules/pods.ts';
+import { replicaLoad } from './rules/routing.ts';
 import { nodeAffinity, nodePorts, taintToleration } from './rules/selection.ts';
 import {
   drain,
@@ -53,6 +54,7 @@ export const LIFT_RULES: readonly LiftRule[] = [
   disruptionBudget,
   movable,
   nodeUnschedulable,
+  replicaLoad,
   keepSpread,
   headroom,
   gpuHeadroom,

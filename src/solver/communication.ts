@@ -40,8 +40,9 @@ export class CommunicationCosts {
     const placed = placedBy(problem, schedule);
     this.#placed = placed.map((counts) => [...counts].flat());
     const { callsOf, routed, delay } = communication;
-    const isPriced = (call: number): boolean => delay !== undefined || !routed?.calls[call];
-    this.#callsOf = routed ? callsOf.map((calls) => calls.filter(isPriced)) : callsOf;
+    const isPriced = (call: number): boolean =>
+      !problem.traffic[call].route && (delay !== undefined || !routed?.calls[call]);
+    this.#callsOf = routed || problem.routing ? callsOf.map((calls) => calls.filter(isPriced)) : callsOf;
     for (const [call, { from, to }] of problem.traffic.entries())
       for (const [g, callers] of isPriced(call) ? placed[from] : [])
         for (const [h, callees] of placed[to])

@@ -180,7 +180,9 @@ function alwaysBindingOptions({ exclude, ...options }: ResolvedOptions): string[
         'pools',
         'minimumSaving',
         'bandwidthHeadroom',
+        'keepLatency',
+        'keepLoad',
       ] as const
-    ).filter((option) => options[option] !== undefined),
+    ).filter((option) => options[option]),
   ];
 }

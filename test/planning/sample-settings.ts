@@ -90,6 +90,9 @@ export const SAMPLE_SETTINGS: Record<SettingName, Sample> = {
     age: 1,
   }),
   steps: { value: ['spot', 'arm'], text: 'spot,arm', flags: ['--steps', 'spot,arm'] },
+  keepLatency: on('--keep-latency'),
+  latencyFloorMicroseconds: scalar('--latency-floor', 2000),
+  keepLoad: on('--allow-overload', false),
   keepSpread: on('--pack', false),
   savingCurve: on('--saving-curve'),
 };

@@ -5,6 +5,7 @@ import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Network } from './network.ts';
 import { placedInTheEnd } from './outcome.ts';
 import type { Replay } from './replay.ts';
+import { type Counts, endpointsFor, sumOver, totalOf } from './routing.ts';
 import type { TrafficFacts } from './traffic-facts.ts';
 
 // biome-ignore lint/performance/noBarrelFile: keeps a released import path
@@ -14,17 +15,36 @@ export { type TrafficFacts, trafficFacts } from './traffic-facts.ts';
 export function communication(indexed: IndexedSnapshot, replay: Replay): Communication | undefined {
   const { traffic } = indexed;
   if (!traffic) return undefined;
-  const [before, after] = beforeAndAfter(indexed, replay, ({ from, to, stress }, placed) => {
-    const [callers, callees] = [placed[from], placed[to]];
-    let roundTrips = 0n;
-    for (const [g, count] of callers) {
-      let each = 0;
-      for (const [h, others] of callees) each += others * traffic.roundTrip(g, h);
-      roundTrips += BigInt(count) * BigInt(each);
-    }
-    return costOfCall(stress, sizeOf(callers) * sizeOf(callees), roundTrips);
-  });
+  const [before, after] = beforeAndAfter(indexed, replay, (call, placed) =>
+    bytesInFlight(indexed.network, traffic, call, placed[call.from], placed[call.to]),
+  );
   return formatCommunication(before, after);
+}
+
+/** The communication cost of one call, in 10⁻⁶ bytes. Callers and callees are given by location. */
+export function bytesInFlight(
+  { zones = [] }: Network,
+  { roundTrip }: TrafficFacts,
+  { stress, route }: TrafficFacts['calls'][number],
+  callers: Counts,
+  callees: Counts,
+): bigint {
+  const tripsFrom = (g: number, reached: Counts): bigint => {
+    let each = 0;
+    for (const [h, others] of reached) each += others * roundTrip(g, h);
+    return BigInt(each);
+  };
+  const senders = sizeOf(callers);
+  if (!route)
+    return costOfCall(
+      stress,
+      senders * sizeOf(callees),
+      sumOver(callers, (g) => tripsFrom(g, callees)),
+    );
+  return callers.entries().reduce((sum, [g, count]) => {
+    const reached = endpointsFor(route, g, callees, zones);
+    return sum + costOfCall(stress, senders * sizeOf(reached), BigInt(count) * tripsFrom(g, reached));
+  }, 0n);
 }
 
 /** Communication cost in the objective, in 10⁻¹² of the currency per hour. Undefined if it has no price. */
@@ -36,12 +56,17 @@ export function communicationCosts(
   const { traffic } = indexed;
   if (!traffic || options.communicationPrice === undefined) return undefined;
   const { price, stepsOf } = traffic.scale(options);
-  const [before, after] = beforeAndAfter(indexed, replay, ({ from, to, stress }, placed) => {
+  const [before, after] = beforeAndAfter(indexed, replay, ({ from, to, stress, route }, placed) => {
     const [callers, callees] = [placed[from], placed[to]];
-    const steps = stepsOf(stress, sizeOf(callers) * sizeOf(callees));
+    const steps = stepsOf(stress, sizeOf(callers) * (route ? 1n : sizeOf(callees)));
     let sum = 0;
-    for (const [g, count] of callers)
-      for (const [h, others] of callees) sum += count * others * steps(traffic.roundTrip(g, h));
+    for (const [g, count] of callers) {
+      const reached = endpointsFor(route, g, callees, indexed.network.zones ?? []);
+      let each = 0;
+      for (const [h, others] of reached) each += others * steps(traffic.roundTrip(g, h));
+      // Under a local route, a caller pays the mean of its endpoints.
+      sum += count * (route ? Math.floor(each / totalOf(reached)) : each);
+    }
     return price * BigInt(sum);
   });
   return { before, after };
@@ -69,5 +94,5 @@ export function byLocation({ of }: Network, placed: Placed): Map<number, number>
 }
 
 export function sizeOf(counts: ReadonlyMap<number, number>): bigint {
-  return BigInt(counts.values().reduce((sum, count) => sum + count, 0));
+  return BigInt(totalOf(counts));
 }

@@ -1,3 +1,4 @@
+import type { LocalRoute } from '../network/routes.ts';
 import type { Move } from '../plan.ts';
 import type { TakenPort } from '../scheduling/host-ports.ts';
 import type {
@@ -30,6 +31,8 @@ export interface NodeFacts {
 }
 
 export interface WorkloadFacts {
+  /** Undefined where its replicas get even shares of the traffic. */
+  readonly route?: LocalRoute | undefined;
   /** namespace/name */
   readonly key: string;
   /** How its replicas move. */

@@ -1,5 +1,7 @@
 import { money } from '../decimal.ts';
+import { localRouteOf } from '../network/routes.ts';
 import { gpusIn } from '../options/gpu-headroom.ts';
+import { defaultLimit, type LatencyOptions } from '../options/keep-latency.ts';
 import { restartGroups } from '../options/restarts.ts';
 import { byName, countsOf } from '../replicas/placement.ts';
 import { replicasOf } from '../replicas/replicas.ts';
@@ -10,6 +12,7 @@ import type { Node, Snapshot, Workload } from '../snapshot.ts';
 import { workloadKey } from '../snapshot.ts';
 import { memoized } from '../values/memoized.ts';
 import { type BillFacts, billFacts } from './bill-facts.ts';
+import { type CallFacts, callFacts } from './call-facts.ts';
 import { claimUsers } from './claim-users.ts';
 import type { NodeFacts, Placed, WorkloadFacts } from './facts.ts';
 import { type LimitedCall, limitedCalls } from './limited-calls.ts';
@@ -43,6 +46,8 @@ export interface IndexedSnapshot {
   /** Observed peak usage. */
   readonly peaks: PeakFacts;
   readonly network: Network;
+  readonly allCalls?: readonly CallFacts[];
+  /** The calls with a latency limit. */
   readonly calls: readonly LimitedCall[];
   /** Positions in `calls` of the calls that a workload is part of, [workload]. */
   readonly callsOf: readonly (readonly number[])[];
@@ -78,7 +83,7 @@ export interface ReplicaFacts {
   readonly device?: number | undefined;
 }
 
-export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
+export function indexSnapshot(snapshot: Snapshot, options: LatencyOptions = {}): IndexedSnapshot {
   const nodes = [...snapshot.nodes].sort((a, b) => byName(a.name, b.name));
   const workloads = snapshot.workloads.map((workload) => ({ workload, key: workloadKey(workload) }));
   workloads.sort((a, b) => byName(a.key, b.key));
@@ -109,7 +114,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
   });
 
   const places = network(nodes, snapshot);
-  const calls = limitedCalls(snapshot, facts, workloadIndex, places.of);
+  const calls = limitedCalls(snapshot, facts, workloadIndex, places.of, defaultLimit(options));
   const callsOf = facts.map((): number[] => []);
   for (const [index, { from, to }] of calls.entries()) {
     callsOf[from].push(index);
@@ -137,6 +142,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
       snapshot,
     ),
     network: places,
+    allCalls: callFacts(snapshot, facts, workloadIndex),
     calls,
     callsOf,
     traffic: trafficFacts(snapshot, facts, workloadIndex, places),
@@ -204,6 +210,7 @@ function workloadFacts(
     mode,
     restartGroup,
     restarts: workload.restarts,
+    route: localRouteOf(workload),
     spot: workload.spot,
     nodeSelector: Object.entries(nodeSelector),
     nodeTerms: requiredTerms(workload),

@@ -2,6 +2,7 @@ import type { Violation } from '../violation.ts';
 import type { CopyClass } from './copies.ts';
 import type { LimitedCall } from './limited-calls.ts';
 import type { Network } from './network.ts';
+import { endpointsFor } from './routing.ts';
 
 /** The microseconds by which a call exceeds its limit: 0 if it does not, and Infinity if its latency is unknown. */
 
@@ -51,23 +52,32 @@ export function nearestExcess(
  * inherited or kept.
  */
 export function plainExcess(
-  { delay, least }: Network,
-  { limit, nearest }: LimitedCall,
+  network: Network,
+  call: LimitedCall,
   callers: ReadonlySet<number>,
   callees: ReadonlySet<number>,
 ): number {
+  if (call.isUnstated) return 0;
   let worst = 0;
   for (const caller of callers) {
-    if (nearest) {
-      worst = Math.max(worst, least(caller, callees) - limit);
-      continue;
-    }
-    for (const callee of callees) {
-      worst = Math.max(worst, delay(caller, callee) - limit);
-      if (worst === Number.POSITIVE_INFINITY) return worst;
-    }
+    worst = Math.max(worst, callerLatency(network, call, caller, callees) - call.limit);
+    if (worst === Number.POSITIVE_INFINITY) break;
   }
   return worst;
+}
+
+/** The longest latency of one caller's connections. Caller and callees are given by location. */
+export function callerLatency(
+  { delay, least, zones = [] }: Network,
+  { nearest, route }: LimitedCall,
+  caller: number,
+  callees: ReadonlySet<number>,
+): number {
+  if (nearest) return least(caller, callees);
+  const reached = route
+    ? endpointsFor(route, caller, new Map(callees.values().map((place) => [place, 1])), zones)
+    : callees;
+  return reached.keys().reduce((worst, place) => Math.max(worst, delay(caller, place)), 0);
 }
 
 function raised(limit: number, before: number): number {

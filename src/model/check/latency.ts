@@ -3,6 +3,7 @@ import type { CheckContext } from './context.ts';
 import { type Movers, moversOf, type Present, walkCopies } from './copies.ts';
 import { allExcess, latencyViolation, nearestExcess } from './latency-excess.ts';
 import type { LimitedCall } from './limited-calls.ts';
+import { localLatency } from './local-latency.ts';
 import type { Network } from './network.ts';
 
 /**
@@ -11,10 +12,12 @@ import type { Network } from './network.ts';
  * slot is checked only for the pairs with a replica that moves in it. With reach `nearest`, these are the callers
  * that move, or all callers if a callee moves.
  */
-export function latency({ deployment: indexed, options: { latencyIn }, replay }: CheckContext): Violation[] {
+export function latency(context: CheckContext): Violation[] {
+  const { deployment: indexed, replay } = context;
+  const { latencyIn } = context.options;
   const { calls, callsOf, network } = indexed;
   const walk = walkCopies(indexed);
-  const violations: Violation[] = [];
+  const violations = localLatency(context);
   const checkSlot = (
     slot: number,
     workloads: Iterable<number>,
@@ -28,6 +31,7 @@ export function latency({ deployment: indexed, options: { latencyIn }, replay }:
     };
     for (const index of callsAbout(callsOf, workloads)) {
       const call = calls[index];
+      if (call.route) continue;
       const excess = excessOf(network, call, present(call.from), present(call.to));
       if (excess > 0) violations.push(latencyViolation(slot, call.subject, excess));
     }

@@ -1,6 +1,6 @@
-import { byName } from '../replicas/placement.ts';
+import type { LocalRoute } from '../network/routes.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { refKey } from '../snapshot.ts';
+import { callFacts } from './call-facts.ts';
 import type { WorkloadFacts } from './facts.ts';
 
 /** A call with a latency limit whose workloads both have replicas. */
@@ -9,7 +9,10 @@ export interface LimitedCall {
   readonly to: number;
   /** The limit d in microseconds. */
   readonly limit: number;
+  /** Set for a limit of `keepLatency`, which no call misses by starting beyond it. */
+  readonly isUnstated?: boolean;
   readonly nearest: boolean;
+  readonly route?: LocalRoute | undefined;
   /** How violations name it: `default/web -> default/cart`. */
   readonly subject: string;
   /** Distinct locations of the callees at the start. */
@@ -22,23 +25,12 @@ export function limitedCalls(
   workloads: readonly WorkloadFacts[],
   workloadIndex: ReadonlyMap<string, number>,
   locationOfNode: readonly number[],
+  defaultLimit?: number,
 ): LimitedCall[] {
-  const calls: LimitedCall[] = [];
-  for (const { from, to, maxLatencyMicroseconds: limit, reach } of snapshot.calls ?? []) {
-    const [caller, callee] = [
-      workloadIndex.get(refKey(from)) as number,
-      workloadIndex.get(refKey(to)) as number,
-    ];
-    const starts = workloads[callee].counts;
-    if (limit === undefined || starts.length === 0 || workloads[caller].counts.length === 0) continue;
-    calls.push({
-      from: caller,
-      to: callee,
-      limit,
-      nearest: reach === 'nearest',
-      subject: `${refKey(from)} -> ${refKey(to)}`,
-      calleeStarts: new Set(starts.map(({ node }) => locationOfNode[node])),
-    });
-  }
-  return calls.sort((a, b) => byName(a.subject, b.subject));
+  return callFacts(snapshot, workloads, workloadIndex).flatMap((call) => {
+    const limit = call.limit ?? defaultLimit;
+    if (limit === undefined) return [];
+    const calleeStarts = new Set(workloads[call.to].counts.map(({ node }) => locationOfNode[node]));
+    return [{ ...call, limit, isUnstated: call.limit === undefined, calleeStarts }];
+  });
 }

@@ -1,7 +1,9 @@
 import { loadOfPair } from '../network/bandwidth.ts';
-import { resourceUnits } from '../quantity.ts';
-import { refKey, type Snapshot } from '../snapshot.ts';
+import { zoneOf } from '../network/routes.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { type CallFacts, callFacts } from './call-facts.ts';
 import type { CarriedMove, NodeFacts, WorkloadFacts } from './facts.ts';
+import { endpointsFor, totalOf } from './routing.ts';
 
 /** A link with a stated bandwidth: from one node to another, or between a node and all others. */
 export interface LimitedLink {
@@ -12,6 +14,8 @@ export interface LimitedLink {
   readonly subject: string;
 }
 
+type LocalCall = CallFacts & { readonly callers: number };
+
 /** The links and traffic for the bandwidth rules. Traffic is in thousandths of a bit per second. */
 export interface LinkFacts {
   readonly links: readonly LimitedLink[];
@@ -20,26 +24,32 @@ export interface LinkFacts {
    * [workload].
    */
   readonly partners: readonly (readonly { readonly workload: number; readonly load: bigint }[])[];
+  /** The calls with a local route, which are not among `partners`, each with its number of callers, [workload]. */
+  readonly local?: readonly (readonly LocalCall[])[];
+  /** [node] */
+  readonly zones?: readonly string[];
   /** Replicas at the start, [workload]. */
   readonly counts: readonly WorkloadFacts['counts'][];
 }
 
 /** Undefined where no bandwidth is given. */
 export function linkFacts(
-  { bandwidth, calls = [] }: Snapshot,
+  snapshot: Snapshot,
   nodes: readonly NodeFacts[],
   workloads: readonly WorkloadFacts[],
   workloadIndex: ReadonlyMap<string, number>,
 ): LinkFacts | undefined {
+  const { bandwidth } = snapshot;
   if (!bandwidth) return undefined;
   const nodeIndex = new Map(nodes.map(({ name }, n) => [name, n]));
   const at = (name: string) => nodeIndex.get(name) as number;
   const partners = workloads.map((): { workload: number; load: bigint }[] => []);
   const sizes = workloads.map(({ counts }) => counts.reduce((sum, { count }) => sum + count, 0));
-  for (const call of calls) {
-    const [from, to] = [call.from, call.to].map((ref) => workloadIndex.get(refKey(ref)) as number);
-    const stress = resourceUnits('stress', call.stress ?? 0);
-    if (stress === 0n || sizes[from] * sizes[to] === 0) continue;
+  const local = workloads.map((): LocalCall[] => []);
+  for (const call of callFacts(snapshot, workloads, workloadIndex)) {
+    const { from, to, stress, route } = call;
+    if (route) for (const workload of [from, to]) local[workload].push({ ...call, callers: sizes[from] });
+    if (route || stress === 0n) continue;
     const load = loadOfPair(stress, BigInt(sizes[from] * sizes[to]));
     partners[from].push({ workload: to, load });
     partners[to].push({ workload: from, load });
@@ -56,12 +66,19 @@ export function linkFacts(
     megabitsPerSecond,
     subject: node,
   }));
-  return { links: [...pairs, ...uplinks], partners, counts: workloads.map(({ counts }) => counts) };
+  const zones = snapshot.nodes.toSorted((a, b) => at(a.name) - at(b.name)).map(zoneOf);
+  return {
+    links: [...pairs, ...uplinks],
+    partners,
+    local,
+    zones,
+    counts: workloads.map(({ counts }) => counts),
+  };
 }
 
 /** The load on links, updated as copies come and go. */
 export class LinkLoads {
-  readonly #partners: LinkFacts['partners'];
+  readonly #facts: LinkFacts;
   readonly #links = new Map<string, number[]>();
   /** Copies by node, [workload]. */
   readonly #copies: Map<number, number>[];
@@ -70,8 +87,9 @@ export class LinkLoads {
   /** The previous load of each link that changed since this map was cleared. */
   readonly touched = new Map<number, bigint>();
 
-  constructor({ partners, counts }: LinkFacts, links: readonly LimitedLink[]) {
-    this.#partners = partners;
+  constructor(facts: LinkFacts, links: readonly LimitedLink[]) {
+    const { counts } = facts;
+    this.#facts = facts;
     this.loads = links.map(() => 0n);
     for (const [i, { from, to }] of links.entries()) {
       const key = to === undefined ? `${from}` : keyOf(from, to);
@@ -93,17 +111,32 @@ export class LinkLoads {
   }
 
   #add(workload: number, node: number, count: number): void {
-    for (const { workload: partner, load } of this.#partners[workload]) {
-      for (const [other, copies] of this.#copies[partner]) {
-        if (other === node) continue;
-        const amount = load * BigInt(copies * count);
-        for (const key of [keyOf(node, other), `${node}`, `${other}`]) this.#raise(key, amount);
-      }
-    }
+    for (const { workload: partner, load } of this.#facts.partners[workload])
+      for (const [other, copies] of this.#copies[partner])
+        this.#send(node, other, load * BigInt(copies * count));
+    this.#route(workload, -1);
     const own = this.#copies[workload];
     const sum = (own.get(node) ?? 0) + count;
     if (sum > 0) own.set(node, sum);
     else own.delete(node);
+    this.#route(workload, 1);
+  }
+
+  /** Adds or removes the whole traffic of the workload's calls with a local route. */
+  #route(workload: number, sign: 1 | -1): void {
+    for (const { from, to, stress, route, callers } of this.#facts.local?.[workload] ?? []) {
+      for (const [node, senders] of this.#copies[from]) {
+        const reached = endpointsFor(route, node, this.#copies[to], this.#facts.zones ?? []);
+        const pairs = BigInt(callers * totalOf(reached));
+        for (const [other, copies] of reached)
+          this.#send(node, other, loadOfPair(stress, pairs) * BigInt(sign * senders * copies));
+      }
+    }
+  }
+
+  #send(node: number, other: number, amount: bigint): void {
+    if (other !== node)
+      for (const key of [keyOf(node, other), `${node}`, `${other}`]) this.#raise(key, amount);
   }
 
   #raise(key: string, amount: bigint): void {

@@ -1,18 +1,22 @@
 import { latencyTable, locationOf } from '../network/latency-table.ts';
-import type { Snapshot } from '../snapshot.ts';
+import { zoneOf, zonesOfLocations } from '../network/routes.ts';
+import type { Node, Snapshot } from '../snapshot.ts';
 
 /** Locations by number and the latency between them in microseconds; unknown is Infinity, which no limit allows. */
 export interface Network {
   readonly locations: number;
   /** Location of a node, [node]. */
   readonly of: readonly number[];
+  /** The zones for routing, [node] and [location]. */
+  readonly zoneOfNode?: readonly string[];
+  readonly zones?: readonly string[];
   delay(from: number, to: number): number;
   /** Least latency to any of some locations. */
   least(from: number, to: ReadonlySet<number>): number;
 }
 
 export function network(
-  nodes: readonly { name: string; location?: string | undefined }[],
+  nodes: readonly Pick<Node, 'name' | 'location' | 'labels'>[],
   snapshot: Snapshot,
 ): Network {
   const numbers = new Map<string, number>();
@@ -39,6 +43,8 @@ export function network(
   return {
     locations: numbers.size,
     of,
+    zoneOfNode: nodes.map(zoneOf),
+    zones: [...zonesOfLocations(nodes).values()],
     delay: (from, to) => known[from].get(to) ?? Number.POSITIVE_INFINITY,
     least: (from, to) => {
       let best = Number.POSITIVE_INFINITY;

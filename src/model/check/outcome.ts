@@ -55,12 +55,13 @@ export function callsKept(
     for (const workload of movers.keys()) for (const call of callsOf[workload]) touched.add(call);
   }
   const late = new Set(inherited.flatMap(({ rule, subject }) => (rule === 'latency' ? [subject] : [])));
-  const keptBefore = calls.length - late.size;
+  const limited = calls.filter(({ isUnstated }) => !isUnstated).length;
+  const keptBefore = limited - late.size;
   for (const call of touched) {
     const { from, to, subject } = calls[call];
     const places = (workload: number) => new Set(walk.placed(workload).map(({ now }) => now));
     if (plainExcess(network, calls[call], places(from), places(to)) > 0) late.add(subject);
     else late.delete(subject);
   }
-  return { limited: calls.length, keptBefore, keptAfter: calls.length - late.size };
+  return { limited, keptBefore, keptAfter: limited - late.size };
 }

@@ -16,18 +16,21 @@ export function overloaded({ deployment: indexed, options, replay }: CheckContex
   if (!indexed.links || links.length === 0) return [];
   const walk = new LinkLoads(indexed.links, links);
   const start = [...walk.loads];
-  return replay.flatMap(({ carried }, index) => {
+  const raisedBy = (change: () => void, slot: number): Violation[] => {
     walk.touched.clear();
-    walk.arrive(carried);
-    const violations = Array.from(walk.touched).flatMap(([link, before]): Violation[] => {
+    change();
+    return Array.from(walk.touched).flatMap(([link, before]): Violation[] => {
       const load = walk.loads[link];
       const room = roomOn(links[link].megabitsPerSecond, options.bandwidthHeadroom);
       const over = load - larger(room, start[link]);
-      return load > before && over > 0n ? [overload(rule, index + 1, links[link], over)] : [];
+      return load > before && over > 0n ? [overload(rule, slot, links[link], over)] : [];
     });
-    walk.leave(carried);
-    return violations;
-  });
+  };
+  // Under a local route, a callee that leaves sends its callers' traffic over other links.
+  return replay.flatMap(({ carried }, index) => [
+    ...raisedBy(() => walk.arrive(carried), index + 1),
+    ...raisedBy(() => walk.leave(carried), index + 1),
+  ]);
 }
 
 /** Links that carry more than their bandwidth at the start, by name. */

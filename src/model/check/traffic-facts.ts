@@ -1,8 +1,9 @@
 import { type CommunicationScale, communicationScale } from '../network/communication-scale.ts';
 import { longestRoundTrip } from '../network/longest-round-trip.ts';
+import type { LocalRoute } from '../network/routes.ts';
 import type { ResolvedOptions } from '../options.ts';
-import { resourceUnits } from '../quantity.ts';
-import { refKey, type Snapshot } from '../snapshot.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { callFacts } from './call-facts.ts';
 import type { WorkloadFacts } from './facts.ts';
 import type { Network } from './network.ts';
 
@@ -14,6 +15,7 @@ export interface TrafficFacts {
     readonly stress: bigint;
     /** Whether each caller talks only to its nearest callee. */
     readonly isRouted: boolean;
+    readonly route?: LocalRoute | undefined;
   }[];
   /** The round trip between two locations, in microseconds. An unknown one counts as the longest known. */
   roundTrip(from: number, to: number): number;
@@ -38,15 +40,9 @@ export function readTraffic(
   workloadIndex: ReadonlyMap<string, number>,
   { delay }: Network,
 ): TrafficFacts {
-  const calls = (snapshot.calls ?? []).flatMap(({ from, to, stress = 0, reach }) => {
-    const ends = {
-      from: workloadIndex.get(refKey(from)) as number,
-      to: workloadIndex.get(refKey(to)) as number,
-    };
-    const isIdle = [ends.from, ends.to].some((workload) => workloads[workload].counts.length === 0);
-    const bytes = resourceUnits('stress', stress);
-    return isIdle || bytes === 0n ? [] : [{ ...ends, stress: bytes, isRouted: reach === 'nearest' }];
-  });
+  const calls = callFacts(snapshot, workloads, workloadIndex)
+    .filter(({ stress }) => stress > 0n)
+    .map(({ from, to, stress, nearest, route }) => ({ from, to, stress, isRouted: nearest, route }));
   const isOneWay = snapshot.latency?.measure === 'one-way';
   let longest: number | undefined;
   return {

@@ -8,9 +8,12 @@ import { ResolvedOptionsEcho } from './resolved.ts';
  * Adds the snapshot's `defaults` to valid options. Adding them twice changes nothing. The options that a plan
  * echoes are complete, so that a plan is always checked with the options that produced it.
  */
-export function withDefaults(snapshot: Snapshot, options: Options): Options {
-  const { defaults } = snapshot;
-  if (!defaults || ResolvedOptionsEcho.safeParse(options).success) return options;
+export function withDefaults(snapshot: Snapshot, given: Options): Options {
+  if (ResolvedOptionsEcho.safeParse(given).success) return given;
+  const { defaults, workloads } = snapshot;
+  const isRouted = !given.target && workloads.some(({ routing }) => routing);
+  const options = isRouted ? { ...given, keepLoad: given.keepLoad ?? true } : given;
+  if (!defaults) return options;
   const { nodesPerSlot, protectedNodes = [], unsupported = [] } = defaults;
   const { budgets, keep, exclude, drain } = options;
   const pools = mergedPools(options.pools ?? [], defaults.pools ?? []);

@@ -9,6 +9,7 @@ import type { Node, Workload } from '../snapshot.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { preferredKeys } from './preferences.ts';
 import { type JudgedNode, judged, refusing } from './repair.ts';
+import type { LocalRouting } from './routing-form.ts';
 import { volumesOf, volumeTerms } from './volumes.ts';
 
 type Arrivals = Pick<Problem, 'arrivalClass' | 'arrivable' | 'open' | 'closed'>;
@@ -25,6 +26,7 @@ export function arrivalsOf(
   groups: Groups,
   variants: readonly (Variant | undefined)[],
   { exclude, drain, preferencePrice }: ResolvedOptions,
+  routing?: LocalRouting,
 ): Arrivals {
   const refused = new Set([...exclude.nodes, ...(drain?.nodes ?? [])]);
   const occupied = new Set(groups.groupNode);
@@ -38,9 +40,10 @@ export function arrivalsOf(
   const facts = nodes.map(judged);
   const classes = new Map<string, number>();
   const rows: Uint8Array[] = [];
-  const classOf = (workload: Workload, variant: Variant | undefined) => {
+  const classOf = (workload: Workload, variant: Variant | undefined, zone?: number) => {
+    const isInZone = (n: number): boolean => zone === undefined || routing?.zoneOfNode[n] === zone;
     const reached = volumeTerms(volumesOf(workload, variant));
-    const demands = [demandsOnNodes(workload), workload.spot !== undefined, reached];
+    const demands = [demandsOnNodes(workload), workload.spot !== undefined, reached, zone];
     const key = JSON.stringify(
       preferencePrice === undefined
         ? demands
@@ -50,14 +53,20 @@ export function arrivalsOf(
     if (index === undefined) {
       index = rows.length;
       classes.set(key, index);
-      rows.push(Uint8Array.from(facts, (node, n) => (takes[n] && isChosen(workload, reached, node) ? 1 : 0)));
+      rows.push(
+        Uint8Array.from(facts, (node, n) =>
+          takes[n] && isInZone(n) && isChosen(workload, reached, node) ? 1 : 0,
+        ),
+      );
     }
     return index;
   };
   const plain = Int32Array.from(running, ({ workload }) => classOf(workload, undefined));
   const arrivalClass = groups.groupWorkload.map((w, group) => {
     const variant = variants[group];
-    return variant?.volumes ? classOf(running[w].workload, variant) : plain[w];
+    // Rule replica-load keeps the replicas of some workloads in their zones.
+    const zone = routing?.zonal.has(w) ? routing.zoneOfNode[groups.groupNode[group]] : undefined;
+    return variant?.volumes || zone !== undefined ? classOf(running[w].workload, variant, zone) : plain[w];
   });
   const arrivable = new Uint8Array(rows.length * nodes.length);
   for (const [index, row] of rows.entries()) arrivable.set(row, index * nodes.length);

@@ -16,7 +16,7 @@ export interface LinkLimit {
 export interface Links {
   /** Pairs of nodes by name, then uplinks by name. */
   readonly links: readonly LinkLimit[];
-  /** The traffic of one caller and one callee in each direction, in thousandths of a bit per second, [traffic]. */
+  /** The traffic of one caller and one callee in each direction, in thousandths of a bit per second; 0 under a local route, [traffic]. */
   readonly loads: Float64Array;
 }
 
@@ -55,5 +55,5 @@ export function linksOf(
     ...pairs.sort((a, b) => a.from - b.from || a.to - b.to),
     ...uplinks.sort((a, b) => a.from - b.from),
   ].filter(({ room }) => room < most);
-  return { links, loads: Float64Array.from(loads) };
+  return { links, loads: Float64Array.from(loads, (load, i) => (traffic[i].route ? 0 : load)) };
 }

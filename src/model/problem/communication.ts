@@ -26,7 +26,7 @@ export function communicationOf(
     const steps = scale.stepsOf(BigInt(stress), BigInt(shares));
     return (time) => step * steps(time);
   };
-  const delay = delayCosts(network, priceFor, step * Number(scale.weight));
+  const delay = delayCosts(network, priceFor, step * Number(scale.weight), step);
   if (!billed) return { ...delay, delay };
   const both = (call: number, g: number, h: number): number =>
     delay.price(call, g, h) + billed.price(call, g, h);
@@ -34,14 +34,33 @@ export function communicationOf(
 }
 
 /** The cost of bytes in flight. */
-export function delayCosts(network: Network, priceFor: DelayPrice, most: number): Communication {
+export function delayCosts(network: Network, priceFor: DelayPrice, most: number, step = 1): Communication {
   const { traffic, replicas, roundTrip, longestRoundTrip } = network;
-  const prices = traffic.map(({ from, to, stress }) => priceFor(stress, replicas[from] * replicas[to]));
+  const prices = traffic.map(({ from, to, stress, route }) =>
+    priceFor(stress, replicas[from] * (route ? 1 : replicas[to])),
+  );
   const price = (call: number, g: number, h: number): number => {
     const time = roundTrip(g, h);
     return prices[call](time < 0 ? longestRoundTrip : time);
   };
-  return pairCosts(network, price, most);
+  return callCosts(network, price, most, step);
+}
+
+/** @param price of a pair of replicas, or of a caller where the call has a local route */
+export function callCosts(
+  network: Calls,
+  price: Communication['price'],
+  most: number,
+  step: number,
+): Communication {
+  const { traffic } = network;
+  const all = pairCosts(network, price, most);
+  if (!traffic.some(({ route }) => route)) return all;
+  return {
+    ...all,
+    price: (call, g, h) => (traffic[call].route ? 0 : all.price(call, g, h)),
+    local: { price: all.price, step },
+  };
 }
 
 /** A cost per pair of replicas, with its prices cached where they are few enough. */

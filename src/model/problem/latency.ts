@@ -1,5 +1,6 @@
 import { canonicalPaths } from '../canonical/paths.ts';
 import { locationOf } from '../network/latency-table.ts';
+import { callRoutes } from '../network/routes.ts';
 import type { Problem } from '../problem.ts';
 import { byName } from '../replicas/placement.ts';
 import { type Node, refKey, type Snapshot } from '../snapshot.ts';
@@ -11,22 +12,30 @@ export function locationsOf(nodes: readonly Node[]): { names: string[]; location
   return { names, location: Int32Array.from(nodes, (node) => index.get(locationOf(node)) ?? -1) };
 }
 
-type Calls = Pick<Problem, 'callFrom' | 'callTo' | 'callLimit' | 'callNearest'>;
+type Calls = Pick<Problem, 'callFrom' | 'callTo' | 'callLimit' | 'callNearest' | 'callUnstated'>;
 
-/** Calls with a limit between workloads that both have replicas, sorted by caller and callee. */
-export function limitedCalls(snapshot: Snapshot, workloadIndex: ReadonlyMap<string, number>): Calls {
+/** Calls with a limit between workloads that both have replicas, sorted by caller and callee. @param defaultLimit for those that state none */
+export function limitedCalls(
+  snapshot: Snapshot,
+  workloadIndex: ReadonlyMap<string, number>,
+  defaultLimit?: number,
+): Calls {
+  const routeOf = callRoutes(snapshot);
   const calls = (snapshot.calls ?? [])
-    .flatMap(({ from, to, maxLatencyMicroseconds: limit, reach }) => {
+    .filter((call) => !routeOf(call))
+    .flatMap(({ from, to, maxLatencyMicroseconds: stated, reach }) => {
+      const limit = stated ?? defaultLimit;
       const caller = workloadIndex.get(refKey(from));
       const callee = workloadIndex.get(refKey(to));
       if (limit === undefined || caller === undefined || callee === undefined) return [];
-      return [{ caller, callee, limit, nearest: reach === 'nearest' }];
+      return [{ caller, callee, limit, stated, nearest: reach === 'nearest' }];
     })
     .sort((a, b) => a.caller - b.caller || a.callee - b.callee);
   return {
     callFrom: Int32Array.from(calls, ({ caller }) => caller),
     callTo: Int32Array.from(calls, ({ callee }) => callee),
     callLimit: Float64Array.from(calls, ({ limit }) => limit),
+    callUnstated: Uint8Array.from(calls, ({ stated }) => Number(stated === undefined)),
     callNearest: Uint8Array.from(calls, ({ nearest }) => (nearest ? 1 : 0)),
   };
 }

@@ -14,6 +14,8 @@ export interface Communication {
   readonly most: number;
   /** Charges that are not in `price`. They are never negative, so bounds may ignore them. */
   readonly routed?: RoutedCalls;
+  /** Likewise not in `price`: the calls with a local route. `billed` and `delay` each have their own. */
+  readonly local?: LocalPrices;
   /**
    * The traffic charges and the delay cost alone, if non-zero. The lexicographic objective puts them in different
    * levels.
@@ -22,7 +24,14 @@ export interface Communication {
   readonly delay?: Communication;
 }
 
-/** Traffic charges of calls with zone-local routing, where each caller talks only to its nearest callee. */
+export interface LocalPrices {
+  /** The price for one caller in location g, if all its traffic went to h. */
+  price(call: number, g: number, h: number): number;
+  /** A caller's mean price is rounded down to a multiple of this. */
+  readonly step: number;
+}
+
+/** Traffic charges of calls with reach `nearest`, where each caller talks only to its nearest callee. */
 export interface RoutedCalls {
   /** 1 for such a call, [call]. */
   readonly calls: Uint8Array;

@@ -1,3 +1,4 @@
+import { callRoutes, type LocalRoute } from '../network/routes.ts';
 import { resourceUnits } from '../quantity.ts';
 import { refKey, type Snapshot } from '../snapshot.ts';
 
@@ -13,17 +14,29 @@ export interface Traffic {
   readonly stress: number;
   /** Set where each caller's traffic is charged to its nearest callee alone. */
   readonly isRouted?: true;
+  /** Set where the callee's routing decides the shares, so that they are not even. */
+  readonly route?: LocalRoute;
 }
 
 /** Sorted by caller, then callee. */
 export function trafficOf(snapshot: Snapshot, workloadIndex: ReadonlyMap<string, number>): Traffic[] {
+  const routeOf = callRoutes(snapshot);
   return (snapshot.calls ?? [])
     .flatMap((call) => {
       const from = workloadIndex.get(refKey(call.from));
       const to = workloadIndex.get(refKey(call.to));
       const stress = Number(resourceUnits('stress', call.stress ?? 0));
       if (from === undefined || to === undefined || stress === 0) return [];
-      return [{ from, to, stress, ...(call.reach === 'nearest' && { isRouted: true as const }) }];
+      const route = routeOf(call);
+      return [
+        {
+          from,
+          to,
+          stress,
+          ...(route && { route }),
+          ...(call.reach === 'nearest' && { isRouted: true as const }),
+        },
+      ];
     })
     .sort((a, b) => a.from - b.from || a.to - b.to);
 }

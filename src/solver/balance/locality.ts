@@ -4,7 +4,7 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import { TrafficCosts } from '../bill/traffic-costs.ts';
 import { placedBy, shift } from '../communication.ts';
 import { pathExcess } from '../path-latency.ts';
-import { plainExcess } from '../plan/calls.ts';
+import { statedLimits } from '../plan/calls.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { sum } from '../sum.ts';
 import { Spread } from './spread.ts';
@@ -23,16 +23,11 @@ interface Limit {
 
 /** The limits of calls and paths that are missed at the start. The rules keep all others met. */
 function missedLimits(problem: Problem): Limit[] {
-  const { callFrom, callTo, paths } = problem;
   const limits = [
-    ...Array.from(
-      callFrom,
-      (from, call): Limit => ({
-        workloads: [from, callTo[call]],
-        isMissed: (placed) => plainExcess(problem, call, placed) > 0,
-      }),
+    ...statedLimits(problem).map(
+      ({ from, to, excess }): Limit => ({ workloads: [from, to], isMissed: (placed) => excess(placed) > 0 }),
     ),
-    ...paths.map(
+    ...problem.paths.map(
       ({ workloads, limit }): Limit => ({
         workloads,
         isMissed: (placed) =>
@@ -77,7 +72,7 @@ export class Locality {
     );
     const limits = missedLimits(problem);
     this.#location = problem.location;
-    this.#bytes = new TrafficCosts(problem, costs, schedule);
+    this.#bytes = new TrafficCosts(problem, { ...costs, delay: costs }, schedule);
     this.#placed = placedBy(problem, schedule);
     this.#missed = new Set(limits.filter(({ isMissed }) => isMissed(this.#placed)));
     this.#limitsOf = Array.from(replicas, () => []);

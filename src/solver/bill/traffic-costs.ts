@@ -2,6 +2,7 @@ import type { Communication, RoutedCalls } from '../../model/problem/objective-t
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { CommunicationCosts, placedBy } from '../communication.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { LocalCosts } from './local-costs.ts';
 
 /** Maintains all costs of calls in the objective as replicas move, in money units. */
 export class TrafficCosts {
@@ -10,6 +11,9 @@ export class TrafficCosts {
   /** The billed part of `#pairs`, which may be the same object. */
   readonly #billed: CommunicationCosts | undefined;
   readonly #routed: RoutedCosts | undefined;
+  readonly #localBill: LocalCosts | undefined;
+  /** All costs that are not sums over pairs of replicas. */
+  readonly #others: readonly (RoutedCosts | LocalCosts)[];
 
   constructor(problem: Problem, communication: Communication, schedule = EMPTY_SCHEDULE) {
     const { billed, delay, routed, callsOf } = communication;
@@ -17,24 +21,35 @@ export class TrafficCosts {
     this.#pairs = new CommunicationCosts(problem, communication, schedule);
     this.#billed = billed && (delay ? new CommunicationCosts(problem, billed, schedule) : this.#pairs);
     this.#routed = routed && new RoutedCosts(problem, routed, callsOf, schedule);
+    this.#localBill = billed?.local && new LocalCosts(problem, billed.local, schedule);
+    const localDelay = delay?.local && new LocalCosts(problem, delay.local, schedule);
+    this.#others = [this.#routed, this.#localBill, localDelay].filter((costs) => costs !== undefined);
   }
 
   get total(): number {
-    return this.#pairs.total + (this.#routed?.total ?? 0);
+    let { total } = this.#pairs;
+    for (const costs of this.#others) total += costs.total;
+    return total;
   }
 
   /** The prices looked up since the last call, which measure work. */
   takeEvaluations(): number {
-    const evaluations = this.#pairs.evaluations + (this.#routed?.evaluations ?? 0);
+    let { evaluations } = this.#pairs;
     this.#pairs.evaluations = 0;
-    if (this.#routed) this.#routed.evaluations = 0;
+    for (const costs of this.#others) {
+      evaluations += costs.evaluations;
+      costs.evaluations = 0;
+    }
     return evaluations;
   }
 
   /** The terms of a `Score`. */
   get terms(): { communication: number; traffic?: number } {
     if (!this.#billed) return { communication: this.total };
-    return { communication: this.total, traffic: this.#billed.total + (this.#routed?.total ?? 0) };
+    return {
+      communication: this.total,
+      traffic: this.#billed.total + (this.#routed?.total ?? 0) + (this.#localBill?.total ?? 0),
+    };
   }
 
   /** Moves replicas of a group from their start node to a target. A negative count moves them back. */
@@ -47,16 +62,18 @@ export class TrafficCosts {
   shift(workload: number, from: number, to: number, count: number): void {
     this.#pairs.shift(workload, from, to, count);
     if (this.#billed !== this.#pairs) this.#billed?.shift(workload, from, to, count);
-    this.#routed?.move(workload, from, to, count);
+    for (const costs of this.#others) costs.move(workload, from, to, count);
   }
 
   /** The change in cost if one replica of a workload moves between two locations. */
   difference(workload: number, from: number, to: number): number {
-    return this.#pairs.difference(workload, from, to) + (this.#routed?.difference(workload, from, to) ?? 0);
+    let sum = this.#pairs.difference(workload, from, to);
+    for (const costs of this.#others) sum += costs.difference(workload, from, to);
+    return sum;
   }
 }
 
-/** The location that zone-local routing picks for a caller in g. */
+/** The location that reach `nearest` picks for a caller in g. */
 export function nearestOf(isNearer: RoutedCalls['isNearer'], g: number, places: Iterable<number>): number {
   let nearest = -1;
   for (const h of places) if (nearest < 0 || isNearer(g, h, nearest)) nearest = h;
@@ -66,7 +83,7 @@ export function nearestOf(isNearer: RoutedCalls['isNearer'], g: number, places: 
 /** No location. */
 const NONE = -1;
 
-/** Charges of calls with zone-local routing. They depend on which locations have a callee, not on how many. */
+/** Charges of calls with reach `nearest`. They depend on which locations have a callee, not on how many. */
 class RoutedCosts {
   readonly #traffic: Problem['traffic'];
   readonly #routed: RoutedCalls;

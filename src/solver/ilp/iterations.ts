@@ -1,10 +1,12 @@
 /** The iterations of the strategy `ilp` (`index.ts`). Each updates the state and returns the work units spent. */
+
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { heuristic } from '../heuristic/heuristic.ts';
 import type { Engine } from '../highs.ts';
 import { better, evaluate, hasPlacementCosts } from '../levels.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { search } from '../search/index.ts';
+import { isFeasible } from '../state/feasibility.ts';
 import { type Attempt, attempt, unlessTooLarge } from './attempt.ts';
 import { type ModelSpec, relaxedModel, slotModel } from './model.ts';
 import { phasesOf, phaseValue } from './phases.ts';
@@ -108,6 +110,8 @@ function specOf(problem: Problem, state: State): ModelSpec {
 }
 
 function takeIfBetter(problem: Problem, state: State, schedule: Schedule): void {
+  // The models leave out local routes. Their bounds hold all the same, but their plans may not.
+  if (problem.routing && !isFeasible(problem, schedule)) return;
   if (better(problem, evaluate(problem, schedule), evaluate(problem, bestOf(state))))
     state.best = Array.from(schedule);
 }

@@ -1,4 +1,5 @@
 /** The exact bill before and after a plan: nodes, commitments and traffic charges. */
+
 import type { Bill } from '../../model/bill/format.ts';
 import { type Charges, formatBill, totalOf } from '../../model/bill/statement.ts';
 import { hourlyCharge } from '../../model/bill/tariff.ts';
@@ -9,6 +10,7 @@ import { NodeBill } from '../bill/node-bill.ts';
 import { nearestOf } from '../bill/traffic-costs.ts';
 import { placedBy } from '../communication.ts';
 import { applyRows, initialProgress } from '../progress.ts';
+import { exactCost } from '../routing.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { moneyUnits } from './money.ts';
 
@@ -58,7 +60,13 @@ function trafficAfter(problem: Problem, schedule: Schedule): bigint | undefined 
   const placed = placedBy(problem, schedule);
   const prefers = (g: number, h: number, other: number): boolean => isNearer(problem, g, h, other);
   let total = 0n;
-  for (const { from, to, stress, isRouted } of traffic) {
+  for (const { from, to, stress, isRouted, route } of traffic) {
+    if (route) {
+      total += exactCost(problem, { from, to, route }, placed, tariff, (prices, shares) =>
+        hourlyCharge(BigInt(stress), prices, shares),
+      );
+      continue;
+    }
     let prices = 0n;
     for (const [g, callers] of placed[from]) {
       if (isRouted) prices += BigInt(callers) * tariff(g, nearestOf(prefers, g, placed[to].keys()));

@@ -4,12 +4,48 @@ import { type Communication, costOfCall, formatCommunication } from '../../model
 import type { Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { placedBy } from '../communication.ts';
+import { type Counts, exactCost, latenessOf } from '../routing.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 
 /** The number of calls with a latency limit, and how many of them keep it before and after the schedule. */
 export function callsKept(problem: Problem, schedule: Schedule): Plan['calls'] {
-  const kept = (after: Schedule) => plainExcesses(problem, after).filter((excess) => excess === 0).length;
-  return { limited: problem.callFrom.length, keptBefore: kept(EMPTY_SCHEDULE), keptAfter: kept(schedule) };
+  const limits = statedLimits(problem);
+  const kept = (after: Schedule): number => {
+    const placed = limits.length > 0 ? placedBy(problem, after) : [];
+    return limits.filter(({ excess }) => excess(placed) === 0).length;
+  };
+  return { limited: limits.length, keptBefore: kept(EMPTY_SCHEDULE), keptAfter: kept(schedule) };
+}
+
+export interface StatedLimit {
+  readonly from: number;
+  readonly to: number;
+  /** As in `plainExcesses`. @param placed replicas per location, [workload] */
+  excess(placed: readonly Counts[]): number;
+}
+
+/** The calls that state a latency limit, sorted by caller, then callee. */
+export function statedLimits(problem: Problem): StatedLimit[] {
+  const { callFrom, callTo, callUnstated, routing } = problem;
+  const plain = [...callFrom.keys()]
+    .filter((call) => !callUnstated?.[call])
+    .map(
+      (call): StatedLimit => ({
+        from: callFrom[call],
+        to: callTo[call],
+        excess: (placed) => plainExcess(problem, call, placed),
+      }),
+    );
+  const local = (routing?.limits ?? [])
+    .filter(({ isStated }) => isStated)
+    .map(
+      (call): StatedLimit => ({
+        ...call,
+        excess: (placed) =>
+          Math.max(0, latenessOf(problem, call, placed[call.from], placed[call.to]).worst - call.limit),
+      }),
+    );
+  return [...plain, ...local].sort((a, b) => a.from - b.from || a.to - b.to);
 }
 
 /**
@@ -17,16 +53,11 @@ export function callsKept(problem: Problem, schedule: Schedule): Plan['calls'] {
  * @returns microseconds; 0 if the limit is kept, Infinity if the latency is unknown, [call]
  */
 export function plainExcesses(problem: Problem, schedule: Schedule): number[] {
-  const placed = problem.callLimit.length > 0 ? placedBy(problem, schedule) : [];
-  return Array.from(problem.callLimit, (_, call) => plainExcess(problem, call, placed));
+  const placed = placedBy(problem, schedule);
+  return statedLimits(problem).map(({ excess }) => excess(placed));
 }
 
-/** The same for one call. @param placed replicas per location, [workload] */
-export function plainExcess(
-  problem: Problem,
-  call: number,
-  placed: readonly ReadonlyMap<number, number>[],
-): number {
+function plainExcess(problem: Problem, call: number, placed: readonly Counts[]): number {
   // `nearest` needs the closest callee within the limit, and `all` the farthest.
   const isNearest = problem.callNearest[call] === 1;
   let worst = 0;
@@ -55,14 +86,22 @@ function costAfter(problem: Problem, schedule: Schedule): bigint {
   const placed = placedBy(problem, schedule);
   const { replicas, roundTrip, longestRoundTrip } = problem;
   let cost = 0n;
-  for (const { from, to, stress } of problem.traffic) {
+  const timeOf = (g: number, h: number): number => (roundTrip(g, h) < 0 ? longestRoundTrip : roundTrip(g, h));
+  for (const { from, to, stress, route } of problem.traffic) {
+    if (route) {
+      cost += exactCost(
+        problem,
+        { from, to, route },
+        placed,
+        (g, h) => BigInt(timeOf(g, h)),
+        (times, shares) => costOfCall(BigInt(stress), shares, times),
+      );
+      continue;
+    }
     let sum = 0n;
     for (const [h, callees] of placed[to]) {
       let each = 0;
-      for (const [g, callers] of placed[from]) {
-        const time = roundTrip(g, h);
-        each += callers * (time < 0 ? longestRoundTrip : time);
-      }
+      for (const [g, callers] of placed[from]) each += callers * timeOf(g, h);
       sum += BigInt(each) * BigInt(callees);
     }
     cost += costOfCall(BigInt(stress), BigInt(replicas[from]) * BigInt(replicas[to]), sum);

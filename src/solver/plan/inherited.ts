@@ -9,7 +9,7 @@ import { LinkLoads } from '../link-loads.ts';
 import { excessAtStart } from '../path-latency.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Allocatable } from './allocatable.ts';
-import { plainExcesses } from './calls.ts';
+import { plainExcesses, statedLimits } from './calls.ts';
 
 /** Lists overcommitted nodes, then calls, paths and links that are over their limits. */
 export function inheritedBreaches(problem: Problem, allocatable: Allocatable): Violation[] {
@@ -70,10 +70,11 @@ function overfullBy(
 }
 
 function slowCalls(problem: Problem): Violation[] {
-  const { workloadNames, callFrom, callTo } = problem;
+  const { workloadNames } = problem;
+  const limits = statedLimits(problem);
   return plainExcesses(problem, EMPTY_SCHEDULE).flatMap((excess, call): Violation[] => {
     if (excess === 0) return [];
-    const subject = `${workloadNames[callFrom[call]]} -> ${workloadNames[callTo[call]]}`;
+    const subject = `${workloadNames[limits[call].from]} -> ${workloadNames[limits[call].to]}`;
     if (excess === Number.POSITIVE_INFINITY) {
       return [latencyViolation(subject, 'unknown', `the latency of ${subject} is unknown`)];
     }

@@ -34,6 +34,7 @@ export function enumerate(
   };
   extend([]);
   // Moves that are allowed only together, such as a swap on a resource that is not transient, were not tried.
-  const isSerial = problem.transient.every(Boolean) && !hasLatencyLimits(problem);
+  const isSerial =
+    problem.transient.every(Boolean) && !hasLatencyLimits(problem) && !problem.routing?.loads.length;
   return isSerial && !layout.isOrderSensitive && !isSpent();
 }

@@ -1,0 +1,39 @@
+/** The defaults of routing: which route a call takes, and what counts as a zone. */
+import { countReplicas } from '../replicas/placement.ts';
+import { ZONE } from '../scheduling/pod-selection.ts';
+import { type Call, type Node, refKey, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
+import { locationOf } from './latency-table.ts';
+import type { Routing } from './routing.ts';
+
+export type LocalRoute = Exclude<Routing, 'zone-hints'>;
+
+/** Undefined where all replicas get even shares. A single replica gets everything, unless the route has no fallback. */
+export function localRouteOf(workload: Workload): LocalRoute | undefined {
+  const { routing } = workload;
+  if (routing === undefined || countReplicas(workload) < (routing === 'node-local' ? 1 : 2)) return undefined;
+  return routing === 'zone-hints' ? 'same-zone' : routing;
+}
+
+/** The local route of each call. A stated `reach` wins over the callee's routing. */
+export function callRoutes({ workloads }: Snapshot): (call: Call) => LocalRoute | undefined {
+  const routes = new Map(
+    workloads.filter(({ routing }) => routing).map((one) => [workloadKey(one), localRouteOf(one)]),
+  );
+  return ({ to, reach }) => (reach ? undefined : routes.get(refKey(to)));
+}
+
+type Located = Pick<Node, 'name' | 'location' | 'labels'>;
+
+export function zoneOf(node: Located): string {
+  return node.labels?.[ZONE] ?? locationOf(node);
+}
+
+/** The zone of each location. One whose nodes name no zone, or several, is a zone of its own. */
+export function zonesOfLocations(nodes: readonly Located[]): Map<string, string> {
+  return new Map(
+    Array.from(Map.groupBy(nodes, locationOf), ([location, members]) => {
+      const [zone = location, other] = new Set(members.flatMap(({ labels }) => labels?.[ZONE] ?? []));
+      return [location, other === undefined ? zone : location];
+    }),
+  );
+}

@@ -1,0 +1,25 @@
+import { z } from 'zod';
+import { Microseconds } from '../values/amounts.ts';
+
+/** About the round trip between two zones of a region. */
+export const DEFAULT_LATENCY_FLOOR = 1000;
+
+export const KeepLatency = z
+  .boolean()
+  .describe(
+    'No call without a latency limit gets slower than it is today, or than `latencyFloorMicroseconds` if that is more. Default false.',
+  );
+
+export const LatencyFloor = Microseconds.describe(
+  `With \`keepLatency\`: the latency that any call may reach. Default ${DEFAULT_LATENCY_FLOOR}.`,
+);
+
+export interface LatencyOptions {
+  keepLatency?: boolean | undefined;
+  latencyFloorMicroseconds?: number | undefined;
+}
+
+/** The limit of the calls that state none. The rule `latency` lets replicas that start beyond it stay as far apart. */
+export function defaultLimit({ keepLatency, latencyFloorMicroseconds }: LatencyOptions): number | undefined {
+  return keepLatency ? (latencyFloorMicroseconds ?? DEFAULT_LATENCY_FLOOR) : undefined;
+}

@@ -1,0 +1,30 @@
+import type { LocalRoute } from '../network/routes.ts';
+
+/** The latency limit of a call with a local route. */
+export interface LocalLimit {
+  readonly from: number;
+  readonly to: number;
+  readonly route: LocalRoute;
+  /** Microseconds. */
+  readonly limit: number;
+  /** False for a limit of `keepLatency`. */
+  readonly isStated: boolean;
+}
+
+/** Calls into a workload with a local route, whose load on its replicas is limited together. */
+export interface LoadLimit {
+  readonly callee: number;
+  readonly route: LocalRoute;
+  /** The share of the load that one replica of each caller sends. */
+  readonly callers: readonly { readonly workload: number; readonly share: number }[];
+}
+
+export interface LocalRouting {
+  readonly zoneOfNode: Int32Array;
+  readonly zoneOfLocation: Int32Array;
+  /** Sorted by caller, then callee. */
+  readonly limits: readonly LocalLimit[];
+  readonly loads: readonly LoadLimit[];
+  /** Workloads whose callers are unknown, so that their replicas stay in their zones. */
+  readonly zonal: ReadonlySet<number>;
+}

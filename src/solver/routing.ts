@@ -1,0 +1,97 @@
+/** Where the connections of a call with a local route go, as kube-proxy sends them. */
+import type { LocalRoute } from '../model/network/routes.ts';
+import type { LoadLimit, LocalLimit } from '../model/problem/routing-form.ts';
+import type { Problem } from '../model/problem.ts';
+
+/** Replicas by place, without zeros. The places are nodes, locations or zones. */
+export type Counts = ReadonlyMap<number, number>;
+
+/**
+ * Visits the places that a caller sends to. Each gets `replicas / total` of its connections. Under `node-local`, nothing
+ * leaves the caller's place, even if no replica answers there.
+ * @param zoneOf the zone of each place. Default: every place is a zone.
+ */
+export function forEachShare(
+  route: LocalRoute,
+  caller: number,
+  callees: Counts,
+  zoneOf: Int32Array | undefined,
+  visit: (place: number, replicas: number, total: number) => void,
+): void {
+  if (route === 'node-local' || ((route === 'same-node' || !zoneOf) && callees.has(caller))) {
+    visit(caller, 1, 1);
+    return;
+  }
+  let [near, all] = [0, 0];
+  for (const [place, replicas] of callees) {
+    all += replicas;
+    if (zoneOf && zoneOf[place] === zoneOf[caller]) near += replicas;
+  }
+  for (const [place, replicas] of callees)
+    if (near === 0 || zoneOf?.[place] === zoneOf?.[caller]) visit(place, replicas, near || all);
+}
+
+/**
+ * The longest latency of any connection, which is infinite if one is unknown, and the callers beyond the limit.
+ * @param callers by location, as are the callees
+ */
+export function latenessOf(
+  { delay, routing }: Problem,
+  { route, limit }: LocalLimit,
+  callers: Counts,
+  callees: Counts,
+): { worst: number; late: number } {
+  let [worst, late] = [0, 0];
+  for (const [g, count] of callers) {
+    let own = 0;
+    forEachShare(route, g, callees, routing?.zoneOfLocation, (h) => {
+      own = Math.max(own, delay(g, h) < 0 ? Number.POSITIVE_INFINITY : delay(g, h));
+    });
+    worst = Math.max(worst, own);
+    if (own > limit) late += count;
+  }
+  return { worst, late };
+}
+
+/** The share of the load on the busiest replica. */
+export function busiestShare(
+  { callee, route, callers }: LoadLimit,
+  placed: (workload: number) => Counts,
+  zoneOf?: Int32Array,
+): number {
+  const [sent, received] = [new Map<number, number>(), new Map<number, number>()];
+  for (const { workload, share } of callers)
+    for (const [place, count] of placed(workload)) sent.set(place, (sent.get(place) ?? 0) + count * share);
+  const callees = placed(callee);
+  for (const [from, load] of sent)
+    forEachShare(route, from, callees, zoneOf, (place, replicas, total) =>
+      received.set(place, (received.get(place) ?? 0) + (load * replicas) / total),
+    );
+  let most = 0;
+  for (const [place, count] of callees) most = Math.max(most, (received.get(place) ?? 0) / count);
+  return most;
+}
+
+/**
+ * The exact cost of a call with a local route, added up over the locations of its callers.
+ * @param rate of one connection between two locations
+ * @param costOf the cost for a sum of rates, each of which is for one of so many shares of the call
+ */
+export function exactCost(
+  { routing, replicas }: Problem,
+  { from, to, route }: Pick<LocalLimit, 'from' | 'to' | 'route'>,
+  placed: readonly Counts[],
+  rate: (g: number, h: number) => bigint,
+  costOf: (rates: bigint, shares: bigint) => bigint,
+): bigint {
+  let cost = 0n;
+  for (const [g, callers] of placed[from]) {
+    let [rates, reached] = [0n, 0];
+    forEachShare(route, g, placed[to], routing?.zoneOfLocation, (h, callees) => {
+      rates += BigInt(callers * callees) * rate(g, h);
+      reached += callees;
+    });
+    cost += costOf(rates, BigInt(replicas[from] * reached));
+  }
+  return cost;
+}
