@@ -1,0 +1,30 @@
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
+import { plainExcess } from './latency-excess.ts';
+import type { Placement } from './placements.ts';
+import { worstChains } from './worst-chain.ts';
+
+export interface Missed {
+  readonly workloads: readonly number[];
+  /** Microseconds. The latency is infinite where it is unknown. */
+  readonly limit: number;
+  readonly latency: number;
+}
+
+/** The stated latency limits of calls and paths that a placement misses. @param placed by location */
+export function missedLimits(
+  { network, calls, paths }: Pick<IndexedSnapshot, 'network' | 'calls' | 'paths'>,
+  placed: Placement,
+): Missed[] {
+  const placesOf = (workload: number): Set<number> => new Set(placed(workload).keys());
+  return [
+    ...calls.map((call) => ({
+      workloads: [call.from, call.to],
+      limit: call.limit,
+      latency: call.limit + plainExcess(network, call, placesOf(call.from), placesOf(call.to)),
+    })),
+    ...paths.map(({ workloads, limit, starts }) => {
+      const { longest, isUnknown } = worstChains(network, workloads.map(placesOf), starts);
+      return { workloads, limit, latency: isUnknown ? Number.POSITIVE_INFINITY : longest };
+    }),
+  ].filter(({ limit, latency }) => latency > limit);
+}

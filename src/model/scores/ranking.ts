@@ -1,0 +1,65 @@
+/** Orders the feasible nodes of a replica, and gives them scores. */
+import type { CallsOnNode } from '../check/marginal-calls.ts';
+import { formatMoney } from '../decimal.ts';
+import type { ScoredNode } from '../place-scores.ts';
+
+export interface Place {
+  readonly node: number;
+  readonly name: string;
+  readonly isPlanned: boolean;
+  readonly cost: bigint | undefined;
+  readonly isRemoved: boolean;
+  readonly calls: CallsOnNode;
+  readonly free: bigint;
+}
+
+export function byPreference(a: Place, b: Place): number {
+  return (
+    Number(b.isPlanned) - Number(a.isPlanned) ||
+    byCost(a.cost, b.cost) ||
+    Number(a.isRemoved) - Number(b.isRemoved) ||
+    a.calls.late - b.calls.late ||
+    a.calls.bytes - b.calls.bytes ||
+    byCost(b.free, a.free) ||
+    a.node - b.node
+  );
+}
+
+/**
+ * Ranks the plan's node first, then the others by cost: 99 for the cheapest, down to 1 for the most expensive and
+ * for unknown prices.
+ */
+export function ranked(places: readonly Place[]): ScoredNode[] {
+  const preferred = places.toSorted(byPreference);
+  const [planned] = preferred;
+  const costs = places.flatMap(({ cost }) => (cost === undefined ? [] : [cost])).sort(byCost);
+  const [least = 0n, most = least] = [costs[0], costs.at(-1)];
+  const scaled = (cost: bigint | undefined, top: bigint) => {
+    if (cost === undefined) return 1;
+    return most === least ? Number(top) : 1 + Number(((top - 1n) * (most - cost)) / (most - least));
+  };
+  return preferred
+    .map((place, index) => ({
+      place,
+      rank: index + 1,
+      score: place.isPlanned ? 100 : scaled(place.cost, 99n),
+    }))
+    .sort((a, b) => b.score - a.score || byCost(a.place.cost, b.place.cost) || a.place.node - b.place.node)
+    .map(({ place: { name, isPlanned, cost, calls, isRemoved }, rank, score }) => ({
+      node: name,
+      score,
+      extenderScore: isPlanned ? 10 : scaled(cost, 9n),
+      ...(cost !== undefined &&
+        planned.cost !== undefined && { extraPerHour: formatMoney(cost - planned.cost) }),
+      rank,
+      ...(calls.late > 0 && { lateCalls: calls.late }),
+      ...(calls.bytes !== planned.calls.bytes && { extraBytesInFlight: calls.bytes - planned.calls.bytes }),
+      ...(isRemoved && { removed: true }),
+    }));
+}
+
+/** Unknown costs come last. */
+export function byCost(a: bigint | undefined, b: bigint | undefined): number {
+  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
+  return a < b ? -1 : Number(a > b);
+}
