@@ -6,10 +6,12 @@ import { savingText } from '../../src/planning/report/advice.ts';
 import { blockerText, causeText, subjectsOf } from '../../src/planning/report/blockers.ts';
 import type { Effects, Report, Risk, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
+import { latencyAdvice } from '../../src/planning/report/keep-latency.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { existingFaults, reserveCostText } from '../../src/planning/report/resilience.ts';
 import { gpuText, roomHeadline, roomOfferText } from '../../src/planning/report/room.ts';
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
+import { localRoutingText } from '../../src/planning/report/traffic.ts';
 import {
   details,
   isManifestChange,
@@ -127,7 +129,9 @@ function factsOf(report: Report, width: number): string[] {
       (!isSaving || cluster.otherResources !== undefined) &&
       `Requested: ${requested}.`,
     hasIdleGpus && `GPUs: ${gpus}.`,
-    ...details(plan).map(([label, text]) => label === 'Latency' && `${label}: ${text}.`),
+    ...details(plan).map(
+      ([label, text]) => ['Calls', 'Slower', 'Latency'].includes(label) && `${label}: ${text}.`,
+    ),
     sentence(proofText(plan)),
   ].map((text) => text || '');
 }
@@ -180,6 +184,9 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
   const note = (text: string | false): string[] => (text ? ifRoom(wrapped(text, width)) : []);
   // In order of importance, since each takes its lines from those that are left.
   const wrong = note(faults.length > 0 && `Already wrong: ${faults.join('; ')}.`);
+  const calls = [...latencyAdvice(report), localRoutingText(report)].flatMap((text) =>
+    note(text && sentence(text)),
+  );
   const steps = ifRoom(stepsTable(report, width, left));
   const fruitless = requestedInVain(report).flatMap(note);
   const costs = [report.resilience.monthlyCost, ...report.steps.map(({ reserveCost }) => reserveCost)];
@@ -192,6 +199,7 @@ export function screenAdvice(report: Report, width: number, room = SCREEN_LINES)
   return [
     ...steps,
     '',
+    ...calls,
     ...fruitless,
     ...mix,
     ...moves,

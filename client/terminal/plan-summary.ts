@@ -6,6 +6,7 @@ import { blockerText, subjectsOf } from '../../src/planning/report/blockers.ts';
 import { notesOf, riskEntries } from '../../src/planning/report/findings.ts';
 import type { GroupChange, Report, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
+import { latencyAdvice } from '../../src/planning/report/keep-latency.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { reserveCostText, resilienceText } from '../../src/planning/report/resilience.ts';
 import { gpuText, roomOfferText } from '../../src/planning/report/room.ts';
@@ -120,6 +121,7 @@ export function adviceSummary(report: Report, width: number): string {
   });
   const others: Line[] = [
     ['More', moreMovesText(report)],
+    ['Advice', latencyAdvice(report).join('; ')],
     ['Mix', freeMixText(report)],
     ['Room', roomOfferText(report)],
     ['Reserve', reserveCostText(report)],

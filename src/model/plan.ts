@@ -4,6 +4,7 @@ import { LIMITS } from './limits.ts';
 import { Communication } from './network/communication.ts';
 import { ResolvedOptionsEcho } from './options/resolved.ts';
 import { PlaceScores } from './place-scores.ts';
+import { PlanNetwork } from './plan/network.ts';
 import { LEVEL_NAMES, Level, Score } from './plan/objective.ts';
 import { NodePrice, PlanRoom } from './plan/room.ts';
 import { CurvePoint, Move, PeakUse, Slot } from './plan/slots.ts';
@@ -48,6 +49,13 @@ export const WARNING_CODES = [
   'tiny-discount',
   'implausible-amount',
   'uncertain-coverage',
+  'slower-calls',
+  'missed-latency',
+  'overloaded-replica',
+  'node-local',
+  'hints-off',
+  'hints-changed',
+  'stopped-short',
 ] as const;
 export const Warning = z
   .strictObject({ code: z.enum(WARNING_CODES), subject: z.string(), ...WARNING_FACTS, message: z.string() })
@@ -136,6 +144,7 @@ export const Plan = z
         'Number of calls with a latency limit, and how many meet it everywhere. An unknown latency does not meet the limit.',
     }),
     communication: Communication.optional(),
+    network: PlanNetwork.optional(),
     placement: z.array(WorkloadPlacement).describe('The final placement of all workloads, sorted by name.'),
     returnable: z
       .array(NodePrice)

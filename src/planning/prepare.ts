@@ -21,6 +21,7 @@ import { ownerKey } from './rebind.ts';
 import { defaultReserve, nodesOfGrowingGroups, withAutoscalers } from './reserve.ts';
 import { rightSizingOf } from './right-sizing/resizes.ts';
 import { roomDefaults } from './room-defaults.ts';
+import { withRouting } from './service-routing.ts';
 import { withTrafficPrices } from './traffic-prices.ts';
 import { unprotectedWorkloads } from './unprotected.ts';
 import { unsupportedOwners } from './unsupported.ts';
@@ -110,10 +111,12 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
       ofUsage.push({ code: `usage-${subject}`, subject, workloads: concerned, message }),
   );
   const calls = knownCalls(settings.calls ?? [], cluster.snapshot, (text) => notices.push(text));
+  const routed = withRouting(workloads, index, nodes);
   const carried = boundedWarnings([
     ...(evidence ? [{ code: 'usage', subject: 'usage', message: evidence }] : []),
     ...ofUsage,
     ...manual,
+    ...routed.warnings,
     // File readers drop unknown kinds early, so this warning would differ by route.
     ...withWorkloads(
       warnings.filter(({ code }) => code !== 'unknown-kind'),
@@ -129,13 +132,14 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   const autoscaled = nodesOfGrowingGroups(groups, nodes);
   const snapshot: Snapshot = {
     ...withGroupLabels(cluster.snapshot, nodes, [...pools, ...(settings.pools ?? [])]),
-    workloads: withAutoscalers(workloads, index),
+    workloads: withAutoscalers(routed.workloads, index),
     ...(carried.length > 0 && { warnings: carried }),
     ...(calls.length > 0 && { calls }),
     defaults,
     alternatives: {
       ...alternativesOf(cluster, index, settings),
       ...(autoscaled.length > 0 && { autoscaled }),
+      ...routed.alternatives,
       ...(rightSizing && { rightSizing }),
       ...(unprotected.length > 0 && { unprotected }),
     },

@@ -10,6 +10,7 @@ import type { ObjectIndex } from './object-index.ts';
 import { withCause } from './older-files.ts';
 import { ownerKey } from './rebind.ts';
 import type { ReportWarning } from './report/format.ts';
+import { servicesByPod } from './services.ts';
 
 type Moves = { readonly slots: readonly { readonly moves: readonly Move[] }[] };
 
@@ -66,15 +67,10 @@ function shortened(lacks: readonly Protection[]): Protection[] {
  */
 export function unprotectedWorkloads({ workloads }: Snapshot, objects: ObjectIndex): UnprotectedWorkload[] {
   const { services } = objects;
-  const byLabel = Map.groupBy(services, (service) =>
-    labelKey(service, Object.entries(recordAt(service, 'spec', 'selector'))[0]),
-  );
+  const servicesOf = servicesByPod(services);
   return workloads.flatMap((workload) => {
     const [pod, set] = objects.ancestry(workload);
-    const labels = recordAt(pod, 'metadata', 'labels');
-    const selecting = Object.entries(labels)
-      .flatMap((label) => byLabel.get(labelKey(pod, label)) ?? [])
-      .filter((service) => selects(service, pod));
+    const selecting = servicesOf(pod);
     const spec = recordAt(pod, 'spec');
     const sidecars = recordsIn(spec['initContainers']).filter((each) => each['restartPolicy'] === 'Always');
     const containers = [...recordsIn(spec['containers']), ...sidecars];
@@ -111,21 +107,6 @@ export function balancerNeed(service: unknown, pod: unknown): BalancerProtection
   return gates.some(({ conditionType }) => /^target-health\./.test(`${conditionType}`))
     ? undefined
     : 'readinessGate';
-}
-
-function labelKey(object: unknown, label: readonly unknown[] | undefined): string {
-  return JSON.stringify([recordAt(object, 'metadata')['namespace'] ?? 'default', label]);
-}
-
-/** A Service without a selector selects no pod. */
-export function selects(service: unknown, pod: unknown): boolean {
-  const selector = Object.entries(recordAt(service, 'spec', 'selector'));
-  const labels = recordAt(pod, 'metadata', 'labels');
-  return (
-    selector.length > 0 &&
-    labelKey(service, []) === labelKey(pod, []) &&
-    selector.every(([key, value]) => labels[key] === value)
-  );
 }
 
 function isTarget({ ports }: JsonRecord, service: JsonRecord): boolean {

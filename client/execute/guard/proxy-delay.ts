@@ -1,5 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { balancerNeed, REGISTRATION_S, selects } from '../../../src/planning/unprotected.ts';
+import { selects } from '../../../src/planning/services.ts';
+import { balancerNeed, REGISTRATION_S } from '../../../src/planning/unprotected.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { isReady, uidOf } from '../observe/pods.ts';
 import { listServices, type Services } from '../observe/services.ts';

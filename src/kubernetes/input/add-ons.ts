@@ -64,3 +64,10 @@ export class AddOns {
 }
 
 type AddOnKind = keyof typeof ADD_ONS | 'NodePool' | 'VerticalPodAutoscaler';
+
+/** The annotations of a Service that decide how it routes. */
+export const ROUTING_MARKS = {
+  hints: 'service.kubernetes.io/topology-mode',
+  olderHints: 'service.kubernetes.io/topology-aware-hints',
+  istio: 'networking.istio.io/traffic-distribution',
+};

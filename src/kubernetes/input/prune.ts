@@ -8,6 +8,7 @@ import {
   isService,
   PLACEMENT_MARKS,
   RESIZER_MARKS,
+  ROUTING_MARKS,
   TARGET_TYPES,
 } from './add-ons.ts';
 import { autoscalerFlags } from './autoscaler-flags.ts';
@@ -148,14 +149,13 @@ const WORKLOAD = fields({
   spec: fields({ template: TEMPLATE, jobTemplate: fields({ spec: fields({ template: TEMPLATE }) }) }),
   template: TEMPLATE,
 });
-const balancerAnnotations: Filter = (all) => {
-  const kept = Object.entries(recordAt(all)).filter(
-    ([key]) => key === BALANCER_TYPE || TARGET_TYPES.includes(key),
-  );
+const SERVICE_MARKS = new Set([BALANCER_TYPE, ...TARGET_TYPES, ...Object.values(ROUTING_MARKS)]);
+const serviceAnnotations: Filter = (all) => {
+  const kept = Object.entries(recordAt(all)).filter(([key]) => SERVICE_MARKS.has(key));
   return kept.length > 0 ? Object.fromEntries(kept) : undefined;
 };
 const SERVICE = fields({
-  metadata: fields({ ...dropped('managedFields labels'), annotations: balancerAnnotations }),
+  metadata: fields({ ...dropped('managedFields labels'), annotations: serviceAnnotations }),
   ...dropped('status'),
 });
 const USAGE = fields({ metadata: POD_METADATA });

@@ -23,12 +23,13 @@ const PLAIN = [
  * moves are not checked: strategy, binding, warnings, a policy's unreached moves, work, the request's digest and
  * the solver version. A bound is only checked to be possible.
  */
-export function claims({ plan, options, recomputed, snapshotDigest }: CheckContext): Violation[] {
+export function claims({ plan, options, recomputed, network, snapshotDigest }: CheckContext): Violation[] {
   const blocks: Difference[] = [
     ...(plan.options === undefined ? [] : differences(plan.options, options, ['options'])),
     ...PLAIN.flatMap((field) =>
       plan[field] === undefined ? [] : differences(plan[field], recomputed()[field] ?? [], [field]),
     ),
+    ...networkDifferences({ plan, network }),
     ...(plan.bill === undefined
       ? []
       : differences({ whole: recomputed().bill.whole, ...plan.bill }, recomputed().bill, ['bill'])),
@@ -65,6 +66,10 @@ export function claims({ plan, options, recomputed, snapshotDigest }: CheckConte
     }
   }
   return violations;
+}
+
+function networkDifferences({ plan, network }: Pick<CheckContext, 'plan' | 'network'>): Difference[] {
+  return plan.network ? differences(plan.network, network?.() ?? {}, ['network']) : [];
 }
 
 function violation(slot: number, { pointer, message }: Difference): Violation {

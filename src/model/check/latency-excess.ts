@@ -69,7 +69,7 @@ export function plainExcess(
 /** The longest latency of one caller's connections. Caller and callees are given by location. */
 export function callerLatency(
   { delay, least, zones = [] }: Network,
-  { nearest, route }: LimitedCall,
+  { nearest, route }: Pick<LimitedCall, 'nearest' | 'route'>,
   caller: number,
   callees: ReadonlySet<number>,
 ): number {

@@ -5,6 +5,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { RIGHT_SIZED } from '../right-sizing/resized.ts';
 import { WHAT_IF } from '../what-if.ts';
+import { policyAim } from './calls.ts';
 import type { Next, Report } from './format.ts';
 import { roomHeadline } from './room.ts';
 import { type Reader, settingNames } from './setting-names.ts';
@@ -67,14 +68,22 @@ function savingHeadline(figures: Figures): string {
   if (plan.violations?.length)
     return `This plan breaks ${counted(plan.violations.length, 'rules')}: do not apply it`;
   if (moves === 0 && cluster.after.nodes === cluster.before.nodes)
-    return `Nothing to save as it is: ${whyNothing(figures)}${outlook(figures)}`;
+    return policyAim(plan)
+      ? `No move was found for ${policyAim(plan)}`
+      : `Nothing to save as it is: ${whyNothing(figures)}${outlook(figures)}`;
   const added = plan.opened?.length ? ` (${plan.opened.length} new)` : '';
   const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}${added}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime, plan.options)}`;
   return `${savingText(figures)}: ${change}`;
 }
 
 /** Such as `Save about 414 USD a month (13 %)`. */
-export function savingText({ currency, monthlySaving, savedPercent, isEstimated, plan }: Figures): string {
+export function savingText(figures: Figures): string {
+  const aim = figures.plan.slots.length > 0 && policyAim(figures.plan);
+  if (!aim) return amountText(figures);
+  return `Optimized for ${aim}. ${Number(figures.monthlySaving) === 0 ? 'Same bill' : amountText(figures)}`;
+}
+
+function amountText({ currency, monthlySaving, savedPercent, isEstimated, plan }: Figures): string {
   const amount = `${isEstimated ? 'about ' : ''}${roughly(monthlySaving.replace('-', ''))} ${currency}`;
   if (Number(monthlySaving) < 0)
     return ['Pay', amount, 'a month more', purposeOf(plan)].filter(Boolean).join(' ');

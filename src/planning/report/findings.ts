@@ -1,7 +1,9 @@
 /** The lists that every view for people shows: one entry for each cause, the worst first. */
+
 import { withCause } from '../older-files.ts';
 import type { Report, Risk } from './format.ts';
 import { NAMES } from './risks.ts';
+import { localRoutingLines } from './traffic.ts';
 import { isMixed, joinedWarnings } from './warning-text.ts';
 import { isManifestChange, pendingLines, someOf } from './wording.ts';
 
@@ -57,6 +59,7 @@ export function findingsOf(report: Report): { title: string; messages: string[] 
   return Object.entries({
     'Rules this plan breaks': messages(plan.violations ?? []),
     'Unmet demands': messages([...(plan.unmet ?? []), ...(plan.unreached ?? [])]),
+    'Services that should route locally': localRoutingLines(report),
     Notes: notesOf(report, 200),
     'What the manifests change': messages(warnings.filter(isManifestChange)),
     'Rules already broken': messages(plan.inherited),

@@ -20,6 +20,7 @@ import { tightPacking } from './advice.ts';
 import type { Effects, GroupChange, Report, ReportWarning, Risk, StepId } from './format.ts';
 import { failingText } from './resilience.ts';
 import { STEPS, wipingMoves } from './step-rules.ts';
+import { gatheringText } from './traffic.ts';
 import { joinedWarnings } from './warning-text.ts';
 import { isLikelyMistake, isManifestChange, someOf } from './wording.ts';
 
@@ -45,8 +46,18 @@ const SETBACKS = new Map<string, (names: string) => string>([
   ['spread-lost', (names) => `The plan gives up a preferred spread or affinity of ${names}.`],
   ['uneven-zones', (names) => `Zones end uneven in node group ${names}, so the cloud may replace nodes.`],
 ]);
+/** What the plan does to the application, the worst first, and a strategy's shortfall. */
+const OF_PLAN = [
+  'overloaded-replica',
+  'node-local',
+  'slower-calls',
+  'missed-latency',
+  'hints-off',
+  'hints-changed',
+  'stopped-short',
+];
 /** These have a risk with its own wording. */
-const REWORDED = new Set(['empty-dir', 'no-price', 'partial-dump']);
+const REWORDED = new Set([...OF_PLAN, 'empty-dir', 'no-price', 'partial-dump']);
 
 const LACKS = {
   readinessProbe: 'can lose requests in a move: no readiness probe',
@@ -130,8 +141,9 @@ export function risksOf(
     warnings,
     resilience,
     groupChanges,
+    gathering,
     isTight,
-  }: Pick<Report, 'warnings' | 'resilience' | 'groupChanges'> & { isTight: boolean },
+  }: Pick<Report, 'warnings' | 'resilience' | 'groupChanges' | 'gathering'> & { isTight: boolean },
 ): Risk[] {
   const { plan } = solved;
   const { snapshot } = solved.request;
@@ -145,6 +157,7 @@ export function risksOf(
   const relevant = ofMoved(warnings, plan).filter(
     (one) =>
       !(INFORMATIVE.has(one.code) || REWORDED.has(one.code) || isProtectionWarning(one)) &&
+      !(one.code === 'mesh-routing' && !plan.network) &&
       !(isManifestChange(one) || (OF_MOVES.has(one.code) && plan.slots.length === 0)),
   );
   const isGrave = (one: ReportWarning): boolean => one.code === WHAT_IF || isLikelyMistake(one);
@@ -172,6 +185,12 @@ export function risksOf(
       ),
     ]),
     ...from('plan', [
+      ...OF_PLAN.flatMap((code) => entriesOf(warnings.filter((one) => one.code === code))),
+      [
+        'gathering',
+        gatheringText({ gathering, currency: plan.cost.currency }, NAMES),
+        gathering?.workloads ?? [],
+      ],
       ...lessRoom(resilience, false),
       ['tight-packing', isTight && tightPacking()],
       ...[...(plan.unmet ?? []), ...(plan.unreached ?? [])].map(({ message }): Entry => ['unmet', message]),

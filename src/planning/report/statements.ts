@@ -4,9 +4,11 @@ import { isProtectionWarning } from '../unprotected.ts';
 import { tightPacking } from './advice.ts';
 import type { Report } from './format.ts';
 import { freeMixText } from './free-mix.ts';
+import { latencyAdvice } from './keep-latency.ts';
 import { moreMovesText } from './move-price.ts';
 import { reserveCostText, resilienceText } from './resilience.ts';
 import { gpuText, roomOfferText } from './room.ts';
+import { localRoutingText } from './traffic.ts';
 import { assumptionsOf, details, isLikelyMistake, sentence, status } from './wording.ts';
 
 /** `warnings` has all of them. */
@@ -24,6 +26,8 @@ export function factsOf(report: Figures): string[] {
     gpus && `GPUs: ${gpus}`,
     plan.options.makeRoom ? '' : resilienceText(resilience),
     cost && `the reserve ${cost}`,
+    ...latencyAdvice(report),
+    localRoutingText(report),
     moreMovesText(report),
     freeMixText(report),
   ]

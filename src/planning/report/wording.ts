@@ -7,6 +7,7 @@ import { isReplicatedOnly, type RestartOptions } from '../../model/options/resta
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
 import { CHANGE, WHAT_IF } from '../what-if.ts';
+import { callsText, policyAim, slowerText } from './calls.ts';
 import type {
   GroupChange,
   Report,
@@ -153,6 +154,8 @@ const LIMITS: Readonly<Record<string, string>> = {
   pools: 'node group minimums',
   typesPerGroup: 'the number of new types per node group',
   reserve: 'the reserve',
+  keepLatency: 'keeping calls as fast',
+  keepLoad: 'the load on locally routed replicas',
   latencyIn: 'latency limits during the moves',
   workLimit: 'the length of the search',
   minimumSaving: 'the minimum saving',
@@ -190,6 +193,7 @@ export function proofText(plan: Plan): string {
   const isDone = objective.moves === 0 && !plan.opened?.length && !plan.room?.unplaced.length;
   if (violations.length > 0) return status(plan);
   if (options.makeRoom) return isDone ? "checked against the scheduler's rules" : status(plan);
+  if (policyAim(plan)) return `checked. The strategy ${options.strategy} does not minimize the bill`;
   const open = plan.status === 'optimal' ? undefined : objective.levels.find(({ gap }) => Number(gap) > 0);
   const scope = `for these ${options.openable ? 'node types' : 'nodes'} and settings`;
   if (!open) return `checked, and proved the best plan ${scope}`;
@@ -215,13 +219,8 @@ function roomStatus(levels: Plan['objective']['levels'], limits: readonly string
 }
 
 /** Figures of a plan beside its cost, each with a label. */
-export function details({
-  cost,
-  bill,
-  objective,
-  calls,
-  communication,
-}: Plan): [label: string, text: string][] {
+export function details(plan: Plan): [label: string, text: string][] {
+  const { cost, bill, objective, calls, communication } = plan;
   const { preferences } = objective;
   const changed = ({ before, after }: BeforeAndAfter): string =>
     before === after ? hourly(before) : `${hourly(before)} → ${hourly(after)}`;
@@ -247,6 +246,8 @@ export function details({
       preferences &&
         `preferences worth ${preferences.before} ${cost.currency} per hour before, ${preferences.after} after`,
     ],
+    ['Calls', callsText(plan)],
+    ['Slower', slowerText(plan)],
     [
       'Latency',
       calls.limited > 0 &&

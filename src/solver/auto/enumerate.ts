@@ -1,4 +1,4 @@
-/** The phase `enumerate`: the proof for tiny problems with final rules, which `exact` and `ilp` do not know. */
+/** The phase `enumerate`: the proof for tiny problems with final rules or local routes, which `exact` and `ilp` do not know. */
 import { mayArrive, type Problem, released, type Schedule } from '../../model/problem.ts';
 import { better, evaluate, levelsOf, type Score } from '../levels.ts';
 import { leastSpare, scoreOf } from '../objective.ts';

@@ -36,6 +36,7 @@ export class PlaceCounts {
   /** The replicas per place before slot 1, by workload. */
   readonly #before = new Map<number, Map<number, number>>();
   readonly #changes = new Map<number, PlaceChange[]>();
+  #queries = 0;
 
   constructor(problem: Problem, start: Start, { placeOf, rules: all, isOfEnd = false }: PlaceRules) {
     this.#problem = problem;
@@ -49,6 +50,12 @@ export class PlaceCounts {
         this.#rulesOf.set(workload, rules);
       }
     }
+  }
+
+  takeQueries(): number {
+    const queries = this.#queries;
+    this.#queries = 0;
+    return queries;
   }
 
   binds(workload: number): boolean {
@@ -110,6 +117,7 @@ export class PlaceCounts {
   #placesAt(workload: number, slot: number): Counts {
     const before = this.#before.get(workload) ?? new Map<number, number>();
     const changes = this.#changes.get(workload) ?? [];
+    this.#queries += before.size + changes.length;
     if (changes.length === 0) return before;
     const places = new Map(before);
     for (const { from, to, slot: at, count } of changes) {

@@ -141,8 +141,9 @@ export class ScheduleState {
   /** Checks the side rules: budgets, pool minimums, topology rules, paths and bandwidth. */
   keepsSides(group: number, target: number, slot: number): boolean {
     if (!this.#sideRules) return true;
-    this.asked += 1;
-    if (this.#sideRules.may(group, target, slot)) return true;
+    const isKept = this.#sideRules.may(group, target, slot);
+    this.asked += 1 + this.#sideRules.takeQueries();
+    if (isKept) return true;
     this.refusals += 1;
     return false;
   }
@@ -208,18 +209,17 @@ export class ScheduleState {
     const source = this.problem.groupNode[group];
     if (this.arrived[source] > 0 && !this.#capacity.isStillFree(group, slot, this.last)) return false;
     this.move(group, target, slot, -1);
-    if (
-      this.#keepsLatencyAfterCancel(group, target) &&
-      (!this.#sideRules || this.#sideRules.holds(group, target, slot))
-    )
-      return true;
+    if (this.#keepsLatencyAfterCancel(group, target) && this.keepsDomains(group, target, slot)) return true;
     this.move(group, target, slot, 1);
     return false;
   }
 
   /** Whether the side rules hold from a slot on, after a row of the group, node and slot has changed. */
   keepsDomains(group: number, node: number, slot: number): boolean {
-    return !this.#sideRules || this.#sideRules.holds(group, node, slot);
+    if (!this.#sideRules) return true;
+    const isKept = this.#sideRules.holds(group, node, slot);
+    this.asked += this.#sideRules.takeQueries();
+    return isKept;
   }
 
   #keepsLatencyAfterCancel(group: number, target: number): boolean {

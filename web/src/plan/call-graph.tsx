@@ -1,11 +1,13 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { inMilliseconds, milliseconds } from '../../../src/model/plan/network.ts';
 import { oneLine, withPrefix } from '../../../src/network/drawing.ts';
 import { layOut, type Point } from '../../../src/network/layout.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { Card, Scroller, Table } from '../ui/parts.tsx';
 
-type Call = Report['calls'][number];
+type Network = Report['plan']['network'];
+type Call = Report['calls'][number] & { trend?: 'slower' | 'faster'; change?: string };
 
 const MAX_DRAWN = 60;
 const traffic = ({ bytesPerSecond }: Call): string =>
@@ -24,7 +26,31 @@ function curve(points: readonly Point[]): string {
     .join('');
 }
 
-export function CallGraph({ calls, moving }: { calls: Call[]; moving: ReadonlySet<string> }): JSX.Element {
+function withChanges(calls: readonly Call[], network: Network): Call[] {
+  const changes = new Map(
+    (['slower', 'faster'] as const).flatMap((trend) =>
+      (network?.[trend] ?? []).map(
+        ({ from, to, before, after }) =>
+          [
+            `${from} ${to}`,
+            { trend, change: `${trend}: ${inMilliseconds(before)} → ${milliseconds(after)}` },
+          ] as const,
+      ),
+    ),
+  );
+  return calls.map((call) => ({ ...call, ...changes.get(`${call.from} ${call.to}`) }));
+}
+
+export function CallGraph({
+  calls: given,
+  network,
+  moving,
+}: {
+  calls: Call[];
+  network: Network;
+  moving: ReadonlySet<string>;
+}): JSX.Element {
+  const calls = useMemo(() => withChanges(given, network), [given, network]);
   const { edges, boxes, lines, width, height } = useMemo(() => {
     const busiest = calls
       .toSorted((a, b) => (b.bytesPerSecond ?? 0) - (a.bytesPerSecond ?? 0))
@@ -32,7 +58,7 @@ export function CallGraph({ calls, moving }: { calls: Call[]; moving: ReadonlySe
     const edges = busiest.map((call) => ({
       ...call,
       weight: Math.sqrt((call.bytesPerSecond ?? 0) / (busiest[0].bytesPerSecond || 1)),
-      label: [traffic(call), latency(call)].filter(Boolean).join(', '),
+      label: [traffic(call), latency(call), call.change].filter(Boolean).join(', '),
     }));
     return {
       edges,
@@ -46,7 +72,7 @@ export function CallGraph({ calls, moving }: { calls: Call[]; moving: ReadonlySe
   return (
     <Card
       title="Call graph"
-      hint={`Highlighted workloads move.${calls.length > MAX_DRAWN ? ` The ${MAX_DRAWN} busiest of ${calls.length} calls are drawn.` : ''}`}
+      hint={`Highlighted workloads move. Dashed red calls get slower, and green ones faster.${calls.length > MAX_DRAWN ? ` The ${MAX_DRAWN} busiest of ${calls.length} calls are drawn.` : ''}`}
     >
       <Scroller label="Drawing">
         <svg class="graph" width={width} height={height} role="img" aria-label="Calls between workloads">
@@ -64,7 +90,7 @@ export function CallGraph({ calls, moving }: { calls: Call[]; moving: ReadonlySe
           {lines.map(({ points }, i) => (
             <path
               key={i}
-              class="call"
+              class={`call ${edges[i].trend ?? ''}`}
               d={curve(points)}
               stroke-width={1 + 2 * edges[i].weight}
               marker-end="url(#arrow)"
@@ -106,6 +132,7 @@ export function CallGraph({ calls, moving }: { calls: Call[]; moving: ReadonlySe
             Callee: ({ to }) => to,
             Traffic: traffic,
             'Latency limit': latency,
+            'Round trip': ({ change = '' }) => change,
           }}
         />
       </details>

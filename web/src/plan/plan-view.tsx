@@ -183,7 +183,11 @@ export function PlanView({
         ))}
       </div>
       {calls.length > 0 && (
-        <CallGraph calls={calls} moving={new Set(moves.map(({ workload }) => workload))} />
+        <CallGraph
+          calls={calls}
+          network={plan.network}
+          moving={new Set(moves.map(({ workload }) => workload))}
+        />
       )}
     </>
   );

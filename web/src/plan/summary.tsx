@@ -1,11 +1,20 @@
 import type { ComponentChild, JSX } from 'preact';
 import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import { counted } from '../../../src/model/values/counted.ts';
+import { crossings, policyAim, roundTripText } from '../../../src/planning/report/calls.ts';
 import { findingsOf, type RiskEntry, riskEntries } from '../../../src/planning/report/findings.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
+import { latencyAdvice } from '../../../src/planning/report/keep-latency.ts';
 import { existingFaults } from '../../../src/planning/report/resilience.ts';
 import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
-import { assumptionsOf, change, otherShares, statedResources } from '../../../src/planning/report/wording.ts';
+import { localRoutingText } from '../../../src/planning/report/traffic.ts';
+import {
+  assumptionsOf,
+  change,
+  otherShares,
+  sentence,
+  statedResources,
+} from '../../../src/planning/report/wording.ts';
 import { amount, gapOf, number } from '../ui/format.ts';
 import { List, Stat } from '../ui/parts.tsx';
 import { BeforeAfter } from './before-after.tsx';
@@ -53,6 +62,9 @@ export function Summary({ report, hidesNext, onMakeRoom }: SummaryProps & { repo
       </div>
       <BeforeAfter report={report} />
       <div class="notes">
+        {[...latencyAdvice(report), localRoutingText(report)].map(
+          (text) => text && <p key={text}>{sentence(text)}</p>,
+        )}
         {assumptions.length > 0 && <p class="muted">{assumptions.join(' ')}</p>}
         {faults.length > 0 && <p class="muted">Already wrong: {faults.join('; ')}.</p>}
         {roomOffer && (
@@ -126,9 +138,11 @@ function Figures({ report }: { report: Report }): JSX.Element {
         {Number(savedPercent) > 0 &&
           ` (${isEstimated ? Math.floor(Number(savedPercent)) || '<1' : savedPercent}\u00a0%\u00a0less)`}
       </Stat>
-      <Stat label="Gap to the best plan" value={gapOf(plan)}>
-        {plan.status === 'optimal' ? 'Proved optimal' : 'Not proved optimal'}
-      </Stat>
+      {!policyAim(plan) && (
+        <Stat label="Gap to the best plan" value={gapOf(plan)}>
+          {plan.status === 'optimal' ? 'Proved optimal' : 'Not proved optimal'}
+        </Stat>
+      )}
       <Stat label="Nodes" value={change(cluster, ({ nodes }) => number(nodes))}>
         {removed} removed{added > 0 && `, ${added} added`}
       </Stat>
@@ -155,6 +169,26 @@ function Figures({ report }: { report: Report }): JSX.Element {
           'no downtime'
         )}
       </Stat>
+      <CallFigures plan={plan} />
     </dl>
+  );
+}
+
+function CallFigures({ plan }: Pick<Report, 'plan'>): JSX.Element {
+  const { slower = [], faster = [] } = plan.network ?? {};
+  const [trip, [share, other]] = [roundTripText(plan), crossings(plan)];
+  return (
+    <>
+      {trip && (
+        <Stat label="Mean round trip" value={trip} unit="ms">
+          {counted(slower.length, 'calls')} slower, {faster.length} faster
+        </Stat>
+      )}
+      {share && (
+        <Stat label={`Traffic between ${share.areas}`} value={share.percent} unit="%">
+          {other && `Between ${other.areas} ${other.percent} %`}
+        </Stat>
+      )}
+    </>
   );
 }

@@ -144,6 +144,11 @@ export function OptionsForm({
           onChange={(keepSpread) => change({ keepSpread })}
         />
         <Check
+          label="Keep calls as fast"
+          checked={options.keepLatency ?? false}
+          onChange={(keepLatency) => change({ keepLatency })}
+        />
+        <Check
           label="Restart replicated workloads"
           checked={permitsRestarts(restarts, 'replicated')}
           onChange={(isOn) => setRestarts(isOn ? 'replicated' : undefined)}

@@ -1,0 +1,64 @@
+/** What a plan does to the calls of the application. */
+import { z } from 'zod';
+import { LIMITS } from '../limits.ts';
+
+const NumberChange = z.strictObject({ before: z.number(), after: z.number() }).meta({ id: 'NumberChange' });
+export type NumberChange = z.infer<typeof NumberChange>;
+
+const CallChange = z
+  .strictObject({ from: z.string(), to: z.string(), before: z.number(), after: z.number().optional() })
+  .meta({
+    id: 'CallChange',
+    description: "A call's mean round trip in whole microseconds. `after` is omitted if it is unknown.",
+  });
+export type CallChange = z.infer<typeof CallChange>;
+
+const MissedLimit = z
+  .strictObject({
+    workloads: z
+      .array(z.string())
+      .meta({ maxItems: LIMITS.workloads })
+      .describe('The caller and the callee, or the workloads of a path.'),
+    maxLatencyMicroseconds: z.number(),
+    microseconds: z
+      .number()
+      .optional()
+      .describe('The longest latency after the plan. Omitted if it is unknown.'),
+  })
+  .meta({ id: 'MissedLimit' });
+
+const changes = z.array(CallChange).meta({ maxItems: LIMITS.calls });
+
+export const PlanNetwork = z
+  .strictObject({
+    meanRoundTripMicroseconds: NumberChange.optional().describe(
+      'Weighted by stress, if any call has some. Omitted if a latency that it needs is unknown.',
+    ),
+    crossLocationPercent: NumberChange.optional().describe(
+      'The share of stress between different locations. Omitted without stress.',
+    ),
+    crossZonePercent: NumberChange.optional().describe(
+      "The same between zones, if the nodes' labels name several.",
+    ),
+    crossRegionPercent: NumberChange.optional().describe('The same between regions, if several are known.'),
+    slower: changes.describe('The calls that get slower, the largest change first.'),
+    faster: changes.describe('The calls that get faster, the largest change first.'),
+    missed: z
+      .array(MissedLimit)
+      .meta({ maxItems: LIMITS.calls + LIMITS.paths })
+      .describe('The latency limits that are still missed after the plan.'),
+  })
+  .meta({
+    id: 'PlanNetwork',
+    description: 'What the plan does to the calls. Present if the snapshot has calls or paths.',
+  });
+export type PlanNetwork = z.infer<typeof PlanNetwork>;
+
+/** A time in milliseconds, with two or three digits. */
+export function inMilliseconds(microseconds: number): string {
+  return String(Number((microseconds / 1000).toPrecision(microseconds < 1000 ? 2 : 3)));
+}
+
+export function milliseconds(microseconds: number | undefined): string {
+  return microseconds === undefined ? 'an unknown time' : `${inMilliseconds(microseconds)} ms`;
+}

@@ -1,0 +1,107 @@
+/** Two ways to pay less for traffic: local routing, which lasts, and gathering pods, which the next rollout undoes. */
+import { ROUTING_MARKS } from '../../kubernetes/input/add-ons.ts';
+import { zoneRoutingSavings } from '../../model/check/zone-routing.ts';
+import type { EvenService } from '../../model/cluster-facts.ts';
+import { formatMoney } from '../../model/decimal.ts';
+import { zoneOf } from '../../model/network/routes.ts';
+import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { countsOf } from '../../model/replicas/placement.ts';
+import { refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
+import type { Solved } from '../solve-request.ts';
+import type { Report } from './format.ts';
+import { monthlyAmount, roughly, signedMoney, someOf } from './wording.ts';
+
+export function trafficAdvice(solved: Solved): Pick<Report, 'localRouting' | 'gathering'> {
+  const { traffic } = solved.plan.bill ?? {};
+  if (!traffic) return {};
+  const localRouting = localRoutingOf(solved.request.snapshot);
+  const saved = signedMoney(traffic.before) - signedMoney(traffic.after);
+  return {
+    ...(localRouting.length > 0 && { localRouting }),
+    ...(saved > 0n && { gathering: { monthlySaving: monthlyAmount(saved), workloads: gatheredBy(solved) } }),
+  };
+}
+
+function localRoutingOf(snapshot: Snapshot): NonNullable<Report['localRouting']> {
+  const services = Map.groupBy(snapshot.alternatives?.evenServices ?? [], ({ workload }) => refKey(workload));
+  return [...(services.size > 0 ? zoneRoutingSavings(snapshot) : [])]
+    .sort(([, a], [, b]) => Number(b - a))
+    .flatMap(([workload, saving]) => {
+      const own = services.get(workload);
+      return own
+        ? {
+            workload,
+            services: own.map(({ name }) => name),
+            monthlySaving: monthlyAmount(saving),
+            patch: patchOf(own[0]),
+          }
+        : [];
+    });
+}
+
+function patchOf({ remedy }: EvenService): string {
+  return JSON.stringify(
+    remedy === 'Auto'
+      ? { metadata: { annotations: { [ROUTING_MARKS.hints]: remedy } } }
+      : { spec: { trafficDistribution: remedy } },
+  );
+}
+
+/** The workloads with calls of which one zone ends with most replicas, and with more than any zone has today. */
+function gatheredBy({ request, plan }: Solved): string[] {
+  const { nodes, workloads, calls = [] } = inForce(request.snapshot, plan.options, targetNodes(plan));
+  const zones = new Map(nodes.map((node) => [node.name, zoneOf(node)]));
+  const talking = new Set(calls.flatMap(({ from, to }) => [refKey(from), refKey(to)]));
+  const fullestShare = (counts: Iterable<[string, number]>): number => {
+    const sizes = Array.from(Map.groupBy(counts, ([node]) => zones.get(node)).values(), (some) =>
+      some.reduce((sum, [, count]) => sum + count, 0),
+    );
+    return Math.max(0, ...sizes) / sizes.reduce((a, b) => a + b, 0);
+  };
+  const today = new Map(
+    workloads.map((workload) => [workloadKey(workload), fullestShare(countsOf(workload))]),
+  );
+  return plan.placement
+    .filter(
+      ({ workload, nodes: end }) =>
+        talking.has(workload) && fullestShare(Object.entries(end)) > Math.max(0.5, today.get(workload) ?? 1),
+    )
+    .map(({ workload }) => workload);
+}
+
+/** @param characters for the names of workloads */
+export function gatheringText(
+  { gathering, currency }: Pick<Report, 'gathering' | 'currency'>,
+  characters: number,
+): string {
+  if (!gathering) return '';
+  const { monthlySaving, workloads } = gathering;
+  const risk =
+    workloads.length > 0
+      ? ` The loss of one zone would take most pods of ${someOf(workloads, characters)}.`
+      : '';
+  return `${roughly(monthlySaving)} ${currency} of the monthly saving is traffic. It comes from gathering pods, and fades with their next rollout.${risk}`;
+}
+
+export function localRoutingText({
+  localRouting = [],
+  currency,
+}: Pick<Report, 'localRouting' | 'currency'>): string {
+  if (localRouting.length === 0) return '';
+  const saving = formatMoney(
+    localRouting.reduce((sum, { monthlySaving }) => sum + signedMoney(monthlySaving), 0n),
+  );
+  const services = counted(localRouting.flatMap((each) => each.services).length, 'Services');
+  return `local routing in ${services} would save ${roughly(saving)} ${currency} a month of today's traffic, without a move`;
+}
+
+export function localRoutingLines({
+  localRouting = [],
+  currency,
+}: Pick<Report, 'localRouting' | 'currency'>): string[] {
+  return localRouting.map(
+    ({ workload, services, monthlySaving, patch }) =>
+      `${workload.split('/')[0]}/${services.join(', ')}: ${roughly(monthlySaving)} ${currency} a month with the patch ${patch}`,
+  );
+}

@@ -1,0 +1,170 @@
+/** Reads how a cluster's Services route, by the rules of the EndpointSlice controller and kube-proxy. */
+
+import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { ROUTING_MARKS } from '../kubernetes/input/add-ons.ts';
+import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import type { EvenService } from '../model/cluster-facts.ts';
+import { LIMITS } from '../model/limits.ts';
+import { ROUTINGS, type Routing } from '../model/network/routing.ts';
+import { hasTopologyHints } from '../model/network/topology-hints.ts';
+import { byName, countReplicas, countsOf, totalReplicas } from '../model/replicas/placement.ts';
+import { ZONE } from '../model/scheduling/pod-selection.ts';
+import { type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
+import type { ObjectIndex } from './object-index.ts';
+import { servicesByPod } from './services.ts';
+
+const DISTRIBUTIONS = new Map<unknown, Routing>([
+  ['PreferClose', 'same-zone'],
+  ['PreferSameZone', 'same-zone'],
+  ['PreferSameNode', 'same-node'],
+]);
+const PROXIES: readonly unknown[] = ['istio-proxy', 'linkerd-proxy', 'kuma-sidecar', 'consul-dataplane'];
+const CONTROL_PLANE = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
+
+/** What is assumed where the objects leave the routing open, by cause. */
+const ASSUMPTIONS = {
+  'mesh-routing':
+    'A service mesh routes the calls to $. Restow assumes that it follows the Services, and does not read its own rules.',
+  'mixed-routing':
+    'Several Services route differently to $. Restow assumes that all traffic takes the most local route.',
+  'shared-service':
+    'A Service with local routing selects $ together with other pods. Restow assumes that each workload is routed by itself.',
+};
+
+export interface ServiceRouting {
+  readonly workloads: Workload[];
+  readonly warnings: NonNullable<Snapshot['warnings']>;
+  readonly alternatives: { evenServices?: EvenService[] };
+}
+
+export function withRouting(
+  workloads: readonly Workload[],
+  objects: ObjectIndex,
+  nodes: readonly ClusterNode[],
+): ServiceRouting {
+  // Clients of a headless Service choose a pod themselves.
+  const proxied = objects.services.filter(
+    (each) =>
+      recordAt(each, 'spec')['clusterIP'] !== 'None' && recordAt(each, 'spec')['type'] !== 'ExternalName',
+  );
+  const servicesOf = servicesByPod(proxied);
+  const served = workloads.map((workload) => {
+    const [pod] = proxied.length > 0 ? objects.ancestry(workload, true) : [];
+    return { workload, pod, services: servicesOf(pod) };
+  });
+  const behind = new Map(proxied.map((service): [JsonRecord, Workload[]] => [service, []]));
+  for (const { workload, services } of served)
+    for (const service of services) behind.get(service)?.push(workload);
+  const topology = topologyOf(nodes);
+  const routings = new Map(
+    behind.entries().map(([service, some]) => [service, routingOf(service, some, topology)]),
+  );
+  const isShared = (service: JsonRecord): boolean => behind.get(service)?.length !== 1;
+  const doubts: Record<keyof typeof ASSUMPTIONS, (one: (typeof served)[number]) => boolean> = {
+    'mesh-routing': ({ workload, pod, services }) =>
+      services.length > 0 && countReplicas(workload) > 1 && isMeshed(pod),
+    'mixed-routing': ({ services }) => new Set(services.map((each) => routings.get(each))).size > 1,
+    'shared-service': ({ services }) => services.some((each) => routings.get(each) && isShared(each)),
+  };
+  const routed = served.map(({ workload, services }): Workload => {
+    const routing = ROUTINGS.findLast((each) => services.some((service) => routings.get(service) === each));
+    return routing ? { ...workload, routing } : workload;
+  });
+  const evenServices = served
+    .flatMap(({ workload, services }, i) => {
+      const remedy =
+        !routed[i].routing &&
+        !services.some((each) => isShared(each) || asksForHints(each)) &&
+        remedyFor(workload, topology);
+      return remedy
+        ? services.map((each) => ({
+            name: String(recordAt(each, 'metadata')['name']),
+            workload: workloadKey(workload),
+            remedy,
+          }))
+        : [];
+    })
+    .sort((a, b) => byName(a.workload, b.workload) || byName(a.name, b.name))
+    .slice(0, LIMITS.workloads);
+  return {
+    workloads: routed,
+    warnings: Object.entries(ASSUMPTIONS).flatMap(([cause, text]) => {
+      const keys = served
+        .filter(doubts[cause as keyof typeof doubts])
+        .map(({ workload }) => workloadKey(workload))
+        .sort(byName);
+      const names = keys[0] + (keys.length > 1 ? ` and ${keys.length - 1} more` : '');
+      return keys.length > 0
+        ? [{ code: cause, subject: keys[0], workloads: keys, message: text.replace('$', () => names) }]
+        : [];
+    }),
+    alternatives: evenServices.length > 0 ? { evenServices } : {},
+  };
+}
+
+interface Topology {
+  readonly zoneOf: ReadonlyMap<string, string | undefined>;
+  /** The CPU of each zone, as topology hints count it. Empty if a node lacks its zone or CPU. */
+  readonly cpu: readonly number[];
+  /** The minor version of the oldest kubelet, which kube-proxy usually shares. */
+  readonly minor: number | undefined;
+}
+
+function topologyOf(nodes: readonly ClusterNode[]): Topology {
+  const workers = nodes
+    .filter(({ ready, labels }) => ready && !CONTROL_PLANE.some((key) => labels.has(key)))
+    .map(({ labels, allocatable }) => ({ zone: labels.get(ZONE), cpu: Number(allocatable.get('cpu') ?? 0) }));
+  const zones = Map.groupBy(workers.every(({ zone, cpu }) => zone && cpu) ? workers : [], ({ zone }) => zone);
+  const minors = nodes.flatMap(
+    ({ object }) =>
+      /^v?1\.(\d+)/.exec(String(recordAt(object, 'status', 'nodeInfo')['kubeletVersion']))?.[1] ?? [],
+  );
+  return {
+    zoneOf: new Map(nodes.map(({ name, labels }) => [name, labels.get(ZONE)])),
+    cpu: Array.from(zones.values(), (members) => members.reduce((sum, { cpu }) => sum + cpu, 0)),
+    minor: minors.map(Number).sort((a, b) => a - b)[0],
+  };
+}
+
+function zonesOf(workloads: readonly Workload[], { zoneOf }: Topology): Set<string | undefined> {
+  return new Set(
+    workloads.flatMap((workload) => Array.from(countsOf(workload).keys(), (node) => zoneOf.get(node))),
+  );
+}
+
+function asksForHints(service: JsonRecord): boolean {
+  const annotations = recordAt(service, 'metadata', 'annotations');
+  const mode = annotations[ROUTING_MARKS.olderHints] ?? annotations[ROUTING_MARKS.hints];
+  return mode === 'Auto' || mode === 'auto';
+}
+
+function routingOf(
+  service: JsonRecord,
+  workloads: readonly Workload[],
+  topology: Topology,
+): Routing | undefined {
+  const { internalTrafficPolicy, trafficDistribution } = recordAt(service, 'spec');
+  if (internalTrafficPolicy === 'Local') return 'node-local';
+  // kube-proxy ignores the zones' hints unless every endpoint has one.
+  const isZoned = !zonesOf(workloads, topology).has(undefined);
+  if (asksForHints(service))
+    return isZoned && hasTopologyHints(totalReplicas(workloads), topology.cpu) ? 'zone-hints' : undefined;
+  const routing = DISTRIBUTIONS.get(
+    trafficDistribution ?? recordAt(service, 'metadata', 'annotations')[ROUTING_MARKS.istio],
+  );
+  return isZoned || routing === 'same-node' ? routing : undefined;
+}
+
+/** `PreferSameZone` is on by default from Kubernetes 1.34, `PreferClose` from 1.31, and `topology-mode` from 1.27. */
+function remedyFor(workload: Workload, topology: Topology): EvenService['remedy'] | undefined {
+  const { minor = 31, cpu } = topology;
+  const zones = zonesOf([workload], topology);
+  if (zones.size < 2 || zones.has(undefined)) return undefined;
+  if (minor >= 31) return minor >= 34 ? 'PreferSameZone' : 'PreferClose';
+  return minor >= 27 && hasTopologyHints(countReplicas(workload), cpu) ? 'Auto' : undefined;
+}
+
+function isMeshed(pod: unknown): boolean {
+  const { containers, initContainers } = recordAt(pod, 'spec');
+  return [...recordsIn(containers), ...recordsIn(initContainers)].some(({ name }) => PROXIES.includes(name));
+}
