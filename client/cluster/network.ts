@@ -4,6 +4,7 @@ import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { field } from '../../src/model/input/readable.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
+import type { PlanTraffic } from '../../src/model/plan/traffic.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
 import { refKey, Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { callGraph } from '../../src/network/call-graph.ts';
@@ -17,8 +18,9 @@ import type { Collected } from './collect.ts';
 import { COUNT_TRAFFIC_SERIES, PINGS, REPORTERS, trafficQueries } from './network-queries.ts';
 import { query, serverText } from './prometheus.ts';
 
-/** The parts of a snapshot that Kubernetes objects lack: calls, latency and bandwidth. */
-export type Network = Pick<Snapshot, 'latency' | 'calls' | 'paths' | 'bandwidth'>;
+/** The parts of a snapshot that Kubernetes objects lack: calls, latency and bandwidth. A run reads no Services, so it lacks their routing too. */
+export type Network = Pick<Snapshot, 'latency' | 'calls' | 'paths' | 'bandwidth'> &
+  Pick<PlanTraffic, 'routing'>;
 
 const { latency, calls, paths, bandwidth } = Snapshot.shape;
 const check = structureOf(z.strictObject({ latency, calls, paths, bandwidth }), AMOUNT_RULES);
@@ -106,13 +108,20 @@ async function measuredCalls(fetchAll: Fetch, snapshot: Snapshot, warn: Warn): P
 }
 
 /** Adds a plan's network data to a later snapshot, without the entries of workloads and nodes that are gone. */
-export function withNetwork(snapshot: Snapshot, { calls, paths, bandwidth, latency }: Network): Snapshot {
+export function withNetwork(
+  snapshot: Snapshot,
+  { calls, paths, bandwidth, latency, routing }: Network,
+): Snapshot {
   const workloads = new Set(snapshot.workloads.map(workloadKey));
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
   const run = (...refs: readonly string[]) => refs.every((ref) => workloads.has(refKey(ref)));
   const { pairs = [], uplinks = [] } = bandwidth ?? {};
+  const routes = new Map(routing?.map((each) => [each.workload, { routing: each.routing }]));
   return {
     ...snapshot,
+    ...(routing && {
+      workloads: snapshot.workloads.map((each) => ({ ...each, ...routes.get(workloadKey(each)) })),
+    }),
     ...(latency && { latency }),
     ...(calls && { calls: calls.filter(({ from, to }) => run(from, to)) }),
     ...(paths && { paths: paths.filter((path) => run(...path.workloads)) }),

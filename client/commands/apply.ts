@@ -109,7 +109,8 @@ ${EXECUTION_HELP}`,
       warner(terminal)(message);
     const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
     const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
-    const planned = { ...runSpecOf(plan, snapshot, prices), network, terms, approval };
+    const ofPlan = runSpecOf(plan, snapshot, prices);
+    const planned = { ...ofPlan, network: { ...ofPlan.network, ...network }, terms, approval };
     const repaired = await preflight(kube, cluster, planned, ungated, {
       api: gatekeeper.api,
       mayShrink: true,

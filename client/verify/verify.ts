@@ -11,6 +11,7 @@ import {
 } from '../../src/model/replicas/placement.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { type Node, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { withNetwork } from '../cluster/network.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 
 /** How the cluster compares with an applied plan. */
@@ -35,8 +36,8 @@ export interface Verification {
     readonly withoutPrice: readonly string[];
   };
   /**
-   * For a plan with commitments or traffic prices: the whole bill, which then decides the outcome. Traffic counts as
-   * planned, since its volume changes by itself. `now` is absent if the plan had commitments and the prices lack them.
+   * For a plan with commitments or traffic prices: the whole bill, which then decides the outcome. Traffic is priced
+   * for the pods as they are, at the planned volumes. `now` is absent if the plan had commitments and the prices lack them.
    */
   readonly bill?: { readonly before: string; readonly promised: string; readonly now?: string };
   /** Nodes added since the plan. They may have replaced an emptied one. */
@@ -107,11 +108,15 @@ function paidNodes({ returnable }: Plan, snapshot: Snapshot): Node[] {
   return snapshot.nodes.filter(({ name }) => occupied.has(name) || !idle.has(name));
 }
 
-function billNow(plan: Plan, { trafficPrices: _, ...snapshot }: Snapshot): Verification['bill'] {
+function billNow(plan: Plan, snapshot: Snapshot): Verification['bill'] {
   if (!isItemized(plan.bill)) return undefined;
   const { before, after: promised, commitments, traffic } = plan.bill;
   if (commitments && !snapshot.commitments?.length) return { before, promised };
-  const now = billFor(snapshot, paidNodes(plan, snapshot)) + money(traffic?.after ?? 0);
+  const { trafficPrices, ...network } = plan.traffic ?? {};
+  // A plan of an earlier release has no volumes, so its traffic counts as planned.
+  const unpriced = trafficPrices ? 0n : money(traffic?.after ?? 0);
+  const now =
+    billFor({ ...withNetwork(snapshot, network), trafficPrices }, paidNodes(plan, snapshot)) + unpriced;
   return { before, promised, now: formatMoney(now) };
 }
 

@@ -8,6 +8,7 @@ import { PlanNetwork } from './plan/network.ts';
 import { LEVEL_NAMES, Level, Score } from './plan/objective.ts';
 import { NodePrice, PlanRoom } from './plan/room.ts';
 import { CurvePoint, Move, PeakUse, Slot } from './plan/slots.ts';
+import { PlanTraffic } from './plan/traffic.ts';
 import { Amount } from './values/amounts.ts';
 import { RULES, Violation } from './violation.ts';
 import { Assumptions } from './warnings/assumptions.ts';
@@ -145,6 +146,7 @@ export const Plan = z
     }),
     communication: Communication.optional(),
     network: PlanNetwork.optional(),
+    traffic: PlanTraffic.optional(),
     placement: z.array(WorkloadPlacement).describe('The final placement of all workloads, sorted by name.'),
     returnable: z
       .array(NodePrice)

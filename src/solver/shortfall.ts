@@ -5,7 +5,7 @@ import type { Problem } from '../model/problem.ts';
 import { supports } from './exact/exact.ts';
 import { levelsOf } from './levels.ts';
 import { hasFinalRules, scoreOf } from './objective.ts';
-import type { Outcome } from './strategy.ts';
+import type { Ended } from './run-strategy.ts';
 
 /** From this gap on, a plan without moves must not be read as "nothing to save". */
 const LARGE_GAP = 0.05;
@@ -25,7 +25,7 @@ const ENDINGS: Partial<Record<string, (problem: Problem) => string>> = {
 export function shortfallWarnings(
   problem: Problem,
   { makeRoom, keepRoom }: ResolvedOptions,
-  outcome: Outcome,
+  outcome: Ended,
 ): Warning[] {
   const { strategy, schedule, bounds, proved, stoppedBy } = outcome;
   const ending = ENDINGS[strategy];
@@ -36,7 +36,7 @@ export function shortfallWarnings(
     return gap >= LARGE_GAP && problem.surcharge === 0 && !makeRoom && !keepRoom
       ? [noPlanWarning(problem, gap)]
       : [];
-  if (!(gap > 0) || stoppedBy === 'stopped') return [];
+  if (!(gap > 0) || stoppedBy === 'stopped' || outcome.engineFailed !== undefined) return [];
   const why =
     stoppedBy === 'work-limit'
       ? 'it reached the work limit'

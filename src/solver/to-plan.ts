@@ -7,6 +7,7 @@ import type { BeforeAndAfter } from '../model/bill/format.ts';
 import { inForce } from '../model/options/in-force.ts';
 import { forbiddenRestarts } from '../model/options/restarts.ts';
 import type { ResolvedOptions } from '../model/options.ts';
+import { trafficField } from '../model/plan/traffic.ts';
 import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import { movableCountsOf } from '../model/replicas/placement.ts';
@@ -114,6 +115,7 @@ export function toPlan(
     downtime: slots.reduce((sum, { downtime }) => sum + downtime, 0),
     calls: callsKept(problem, schedule),
     ...(communication && { communication }),
+    ...trafficField(snapshot, options),
     placement,
     returnable,
     ...(hasReserve(problem) && { reserve: planReserve(problem, schedule, spare) }),

@@ -6,9 +6,12 @@ import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Violation } from '../../../src/model/violation.ts';
 
 /** The options that hold for every part of a plan. Limits on the whole plan, such as `maxMoves`, are left out. */
-export function perSlotOptions({ options }: Pick<Plan, 'options'>): Options {
+export function perSlotOptions({ options, traffic }: Pick<Plan, 'options' | 'traffic'>): Options {
   const { latencyIn, allowRecreate, restarts, keepSpread, headroom, ignorePriorityBelow } = options;
+  const { keepLoad, keepLatency, latencyFloorMicroseconds } = options;
   return {
+    ...(traffic?.routing && { keepLoad: keepLoad ?? false }),
+    ...(keepLatency && traffic?.latency && { keepLatency, latencyFloorMicroseconds }),
     latencyIn,
     allowRecreate,
     ...(restarts && { restarts }),

@@ -1,0 +1,41 @@
+/** The facts about calls that a plan repeats, because a cluster's objects do not have them when it is applied or verified. */
+import { z } from 'zod';
+import { LIMITS } from '../limits.ts';
+import { Routing } from '../network/routing.ts';
+import type { LatencyOptions } from '../options/keep-latency.ts';
+import { Snapshot, workloadKey } from '../snapshot.ts';
+
+/** Enough for 50 locations. */
+const MOST_PAIRS = 2500;
+
+export const PlanTraffic = z
+  .strictObject({
+    ...Snapshot.pick({ calls: true, latency: true, trafficPrices: true }).shape,
+    routing: z
+      .array(z.strictObject({ workload: z.string(), routing: Routing }).meta({ id: 'WorkloadRouting' }))
+      .meta({ maxItems: LIMITS.workloads })
+      .optional(),
+  })
+  .meta({
+    id: 'PlanTraffic',
+    description: `A copy from the snapshot, for \`restow apply\` and \`restow verify\`. Present with traffic prices, routing or \`keepLatency\`. A table of over ${MOST_PAIRS} pairs is left out. A check ignores this.`,
+  });
+export type PlanTraffic = z.infer<typeof PlanTraffic>;
+
+export function trafficField(
+  { workloads, calls, latency, trafficPrices }: Snapshot,
+  { keepLatency }: LatencyOptions,
+): { traffic?: PlanTraffic } {
+  const routing = workloads.flatMap((each) =>
+    each.routing ? { workload: workloadKey(each), routing: each.routing } : [],
+  );
+  if (routing.length === 0 && !(calls && (trafficPrices || keepLatency))) return {};
+  return {
+    traffic: {
+      ...(calls && { calls }),
+      ...(latency && latency.pairs.length <= MOST_PAIRS && { latency }),
+      ...(trafficPrices && trafficPrices.length <= MOST_PAIRS && { trafficPrices }),
+      ...(routing.length > 0 && { routing }),
+    },
+  };
+}
