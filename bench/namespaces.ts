@@ -1,4 +1,4 @@
-/** `npm run bench:namespaces [-- SEED]`: measurement accuracy, and the four policies on real packets. */
+/** `npm run bench:namespaces [-- SEED]`: measurement accuracy, and cost plans and the four policies on real packets. */
 import { writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -10,14 +10,22 @@ import { type Call, requestTypes } from './case-study/requests.ts';
 import { queueOf, respond } from './case-study/response.ts';
 import type { Placement } from './case-study/scheduler.ts';
 import { measureDelays, shapeAndMeasure } from './namespaces/accuracy.ts';
-import { Application, edgesOf, planPlacement } from './namespaces/application.ts';
+import { Application, edgesOf, planPlacement, priceOf } from './namespaces/application.ts';
 import { type Point, plot } from './namespaces/plot.ts';
 
 const NODES = 9;
 const REQUESTS = 200;
 const PLACEMENTS = 3;
 const TARGET_MS = 60;
-const SCHEMES = ['spread', 'call-graph-aware', 'latency-aware', 'bandwidth-aware', 'hybrid'];
+const POLICIES = ['call-graph-aware', 'latency-aware', 'bandwidth-aware', 'hybrid'];
+/** The flags of each plan. `spread` is the start, and `without calls` is planned from a snapshot that has none. */
+const SCHEMES: Record<string, string[] | undefined> = {
+  spread: undefined,
+  'without calls': [],
+  default: [],
+  keepLatency: ['--keep-latency'],
+  ...Object.fromEntries(POLICIES.map((name) => [name, ['--strategy', name]])),
+};
 const MIX = { 'read-home-timeline': 0.5, 'read-user-timeline': 0.5 };
 
 enterSandbox();
@@ -68,12 +76,15 @@ const delays = Float64Array.from(
 );
 const queues = hosts.map(() => queueOf(0, 0, PARAMETERS));
 const points: Point[] = [];
-console.log('| Placement | Mean | p99 | Simulated mean | Simulated p99 | Target met |');
-for (const scheme of SCHEMES) {
+console.log('| Placement | Bill | Mean | p99 | Simulated mean | Simulated p99 | Target met |');
+for (const [scheme, flags] of Object.entries(SCHEMES)) {
+  const bills: number[] = [];
   const times: Record<'measured' | 'simulated', number[][]> = { measured: [], simulated: [] };
   for (const spread of spreads) {
-    const placement =
-      scheme === 'spread' ? spread : await planPlacement(scheme, hosts, spread, requests, network);
+    const placement = flags
+      ? await planPlacement(flags, hosts, spread, scheme === 'without calls' ? [] : requests, network)
+      : spread;
+    bills.push([...new Set([...placement.values()].flat())].reduce((sum, node) => sum + priceOf(node), 0));
     await application.place(placement);
     times.measured.push(await application.load(requests));
     times.simulated.push([
@@ -87,7 +98,7 @@ for (const scheme of SCHEMES) {
   points.push(...row);
   const met = times.measured.filter((run) => mean(run) <= TARGET_MS).length;
   console.log(
-    `| ${scheme} | ${row.map(({ milliseconds }) => milliseconds.toFixed(0)).join(' | ')} | ${met} of ${PLACEMENTS} |`,
+    `| ${scheme} | ${mean(bills).toFixed(3)} | ${row.map(({ milliseconds }) => milliseconds.toFixed(0)).join(' | ')} | ${met} of ${PLACEMENTS} |`,
   );
 }
 writeFileSync(join(import.meta.dirname, 'results/network.svg'), await plot(points));

@@ -58,9 +58,14 @@ export function edgesOf(call: Call): { from: string; to: string; kilobytes: numb
     .flatMap((next) => [{ from: call.to, to: next.to, kilobytes: next.kilobytes }, ...edgesOf(next)]);
 }
 
-/** The final placement of `restow plan --network`. */
+/** USD per hour, by the number of the node. The two prices alternate, and have nothing to do with its links. */
+export function priceOf(node: number): number {
+  return node % 2 === 0 ? 0.192 : 0.17;
+}
+
+/** The final placement of `restow plan --network`. @param requests give the call graph; without any, there is none */
 export async function planPlacement(
-  strategy: string,
+  flags: readonly string[],
   hosts: readonly Host[],
   placement: Placement,
   requests: readonly Call[],
@@ -68,7 +73,11 @@ export async function planPlacement(
 ): Promise<Placement> {
   const edges = Map.groupBy(requests.flatMap(edgesOf), ({ from, to }) => `${from} ${to}`);
   const snapshot = {
-    nodes: hosts.map(({ name }) => ({ name, allocatable: { cpu: SERVICES_PER_NODE } })),
+    nodes: hosts.map(({ name }, node) => ({
+      name,
+      pricePerHour: priceOf(node),
+      allocatable: { cpu: SERVICES_PER_NODE },
+    })),
     workloads: [...placement].map(([name, [node]]) => ({
       name,
       requests: { cpu: 1 },
@@ -83,16 +92,7 @@ export async function planPlacement(
       };
     }),
   };
-  const command = [
-    ...RESTOW,
-    'plan',
-    file(snapshot),
-    '--network',
-    file(network),
-    '--strategy',
-    strategy,
-    '--json',
-  ];
+  const command = [...RESTOW, 'plan', file(snapshot), '--network', file(network), ...flags, '--json'];
   const plan: Plan = JSON.parse(await new Process(command).output());
   const result = new Map(placement);
   for (const { workload, to } of plan.slots.flatMap(({ moves }) => moves))

@@ -8,7 +8,8 @@ import (
 	"mime/multipart"
 )
 
-// Files holds files as they were saved, by their names in a form: dump, prices, catalog, usage, add, network, config.
+// Files holds files as they were saved, by their names in a form: dump or snapshot, prices, catalog, usage, add,
+// network, config.
 type Files map[string][]byte
 
 // Settings holds planning settings by their names in a request, such as "maxMoves" or "scores".

@@ -1,2 +1,2 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+84a81842b36f';
+export const SOLVER_VERSION = '0.3.0+4c1c3189b51b';

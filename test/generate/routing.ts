@@ -47,13 +47,11 @@ export function routedRequest(
   );
   const sites = isByNode ? nodes : nodes.slice(0, zones);
   const pairs = sites.flatMap((a, i) =>
-    sites
-      .slice(i + 1)
-      .map((b) => ({
-        from: a.location,
-        to: b.location,
-        microseconds: a.labels[ZONE] === b.labels[ZONE] ? 200 : draw.int(1, 3) * 1000,
-      })),
+    sites.slice(i + 1).map((b) => ({
+      from: a.location,
+      to: b.location,
+      microseconds: a.labels[ZONE] === b.labels[ZONE] ? 200 : draw.int(1, 3) * 1000,
+    })),
   );
   const trafficPrices = pairs.flatMap(({ from, to }) => [
     { from, to, pricePerGB: '0.3' },

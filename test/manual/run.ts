@@ -13,6 +13,7 @@ import { startServeProcess } from '../server/serve-process.ts';
 const PAGES = [
   'README.md',
   'docs/getting-started.md',
+  'docs/tutorial.md',
   'docs/troubleshooting.md',
   ...['api', 'bill', 'explain', 'make-room', 'multi-cloud', 'other-orchestrators', 'policies', 'usage'].map(
     (name) => `docs/guides/${name}.md`,

@@ -76,7 +76,9 @@ await test('a plan from measurements halves the response time of real services',
   const application = new Application(hosts);
   await application.place(spread);
   const before = Math.min(...(await application.load([request, request])));
-  await application.place(await planPlacement('hybrid', hosts, spread, [request], await measure(hosts)));
+  await application.place(
+    await planPlacement(['--strategy', 'hybrid'], hosts, spread, [request], await measure(hosts)),
+  );
   await remeasuring(async () =>
     assert(Math.min(...(await application.load([request, request]))) < before / 2),
   );

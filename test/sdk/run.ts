@@ -1,8 +1,8 @@
 /** `npm run test:sdk [-- LANGUAGE]`: builds, lints and packs each SDK, installs it elsewhere, and runs it against a real server. */
 import assert from 'node:assert/strict';
-import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildSdk } from '../../sdk/build.ts';
 import { CACHE, PYTHON_TOOLS, pythonTools, run } from '../../sdk/tools.ts';
@@ -16,7 +16,14 @@ const FILES = ['dump.json', 'prices.yaml'].map((name) => join(root, 'examples/bi
 const scratch = mkdtempSync(join(tmpdir(), 'restow-sdk-test-'));
 process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
 
-/** Installs an SDK into a folder, and returns the commands for its example and its scenario. */
+/** Saves the tutorial's program in a language. */
+function saveTutorial(language: string, file: string): void {
+  const page = readFileSync(join(root, 'docs/tutorial.md'), 'utf8');
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, page.split(`\`\`\`${language}\n`)[1].split('```')[0]);
+}
+
+/** Installs an SDK into a folder, and returns the commands for its example, its scenario and the tutorial. */
 type Install = (sdk: string, folder: string) => Promise<string[][]>;
 
 const typescript: Install = async (sdk, folder) => {
@@ -25,6 +32,7 @@ const typescript: Install = async (sdk, folder) => {
   await run('npm', ['install', '--prefer-offline', '--no-audit', `./${tarball}`], folder);
   cpSync(join(sdk, 'example.ts'), join(folder, 'example.ts'));
   cpSync(join(programs, 'scenario.ts'), join(folder, 'scenario.ts'));
+  saveTutorial('ts', join(folder, 'tutorial.ts'));
   const flags = [
     '--strict',
     '--skipLibCheck',
@@ -37,10 +45,10 @@ const typescript: Install = async (sdk, folder) => {
   ];
   await run(
     process.execPath,
-    [join(root, 'node_modules/typescript/bin/tsc'), ...flags, 'example.ts', 'scenario.ts'],
+    [join(root, 'node_modules/typescript/bin/tsc'), ...flags, 'example.ts', 'scenario.ts', 'tutorial.ts'],
     folder,
   );
-  return ['example.js', 'scenario.js'].map((file) => [process.execPath, file]);
+  return ['example.js', 'scenario.js', 'tutorial.js'].map((file) => [process.execPath, file]);
 };
 
 const python: Install = async (sdk, folder) => {
@@ -56,14 +64,20 @@ const python: Install = async (sdk, folder) => {
     '--no-compile',
     ...globSync(join(folder, '*.whl')),
   ]);
+  saveTutorial('python', join(folder, 'tutorial.py'));
   // -I keeps the script's own folder, and so the checkout, off the import path.
-  return [join(sdk, 'example.py'), join(programs, 'scenario.py')].map((file) => [interpreter, '-I', file]);
+  return [join(sdk, 'example.py'), join(programs, 'scenario.py'), 'tutorial.py'].map((file) => [
+    interpreter,
+    '-I',
+    file,
+  ]);
 };
 
 const go: Install = async (sdk, folder) => {
   cpSync(sdk, join(folder, 'third_party/restow'), { recursive: true });
   cpSync(join(sdk, 'example'), join(folder, 'example'), { recursive: true });
   cpSync(join(programs, 'scenario.go'), join(folder, 'scenario/main.go'));
+  saveTutorial('go', join(folder, 'tutorial/main.go'));
   for (const command of [
     'mod init consumer',
     'mod edit -replace restow.dev/sdk=./third_party/restow',
@@ -72,7 +86,7 @@ const go: Install = async (sdk, folder) => {
     'vet -trimpath ./... restow.dev/sdk',
   ])
     await run('go', command.split(' '), folder);
-  return ['bin/example', 'bin/scenario'].map((file) => [join(folder, file)]);
+  return ['bin/example', 'bin/scenario', 'bin/tutorial'].map((file) => [join(folder, file)]);
 };
 
 /** An event as the server signs and sends it. */
@@ -93,7 +107,7 @@ async function check(language: string, install: Install) {
   await buildSdk(language);
   const folder = join(scratch, language);
   mkdirSync(folder);
-  const [example, scenario] = await install(join(root, 'sdk', language), folder);
+  const [example, scenario, tutorial] = await install(join(root, 'sdk', language), folder);
   const server = await startTestServer();
   const proxy = await startProxy(server.url, true);
   const restarting = await startProxy(server.url, false, 2);
@@ -131,6 +145,8 @@ async function check(language: string, install: Install) {
       keys: 2,
       event: 'subscription.test',
     });
+    cpSync(join(root, 'examples/shop'), join(folder, 'examples/shop'), { recursive: true });
+    assert.equal(await start(tutorial, server.url), 'api-0 fra-1\nweb-0 fra-1\n');
   } finally {
     for (const each of [proxy, restarting, down]) each.stop();
     await server.stop();

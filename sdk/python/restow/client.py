@@ -96,10 +96,14 @@ class Restow:
             pause, last = min(1, pause * 1.5), job
 
     def plan(
-        self, snapshot: Snapshot | Mapping[str, Any], options: Options | Mapping[str, Any] | None = None
+        self,
+        snapshot: Snapshot | Mapping[str, Any],
+        options: Options | Mapping[str, Any] | None = None,
+        *,
+        scores: bool = False,
     ) -> Plan:
-        """Plan as a job and return the final plan."""
-        return self._final_plan(self.create_job(snapshot, options).id)
+        """Plan as a job and return the final plan, with its placement scores if `scores` is set."""
+        return self._final_plan(self.create_job(snapshot, options).id, scores)
 
     def plan_files(self, files: Mapping[str, bytes | str], **settings: Any) -> Plan:
         """Plan files as they were saved: `plan_files({"dump": dump, "prices": prices}, scores=True)`."""

@@ -113,7 +113,11 @@ export class Restow extends Operations {
   }
 
   /** As `plan`, for files as they were saved: `planFiles({ dump, prices }, { scores: true })`. @throws JobFailedError */
-  async planFiles(files: Files, settings: Settings = {}, options: WaitOptions = {}): Promise<Plan> {
+  async planFiles(
+    files: Files | (Omit<Files, 'dump'> & { snapshot: FileContent }),
+    settings: Settings = {},
+    options: WaitOptions = {},
+  ): Promise<Plan> {
     const form = new FormData();
     for (const [name, file] of Object.entries(files))
       if (file !== undefined) form.append(name, new Blob([file as Blob]));

@@ -86,7 +86,10 @@ const file = (description: string) => z.string().meta({ format: 'binary', descri
 
 const RequestForm = z
   .object({
-    dump: z.string().meta({ format: 'binary', description: 'A dump, a snapshot or a request. Repeatable.' }),
+    dump: z.string().meta({
+      format: 'binary',
+      description: 'A dump, a snapshot or a request. Repeatable. The part may also be named `snapshot`.',
+    }),
     prices: file('A price file.'),
     catalog: file('A catalog, or the text `true`.'),
     usage: file('What pods use: PodMetrics, VerticalPodAutoscalers, or the output of `kubectl top` or KRR.'),

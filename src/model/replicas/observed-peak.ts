@@ -3,11 +3,11 @@ import { LIMITS } from '../limits.ts';
 import { Quantity } from '../values/amounts.ts';
 import { ResourceName } from '../values/names.ts';
 
-/** Rule peak-usage. */
+/** Rule peak-usage. Released clients have this name for every map of resources, so the description covers them all. */
 export const ObservedPeak = z.record(ResourceName, Quantity).meta({
   id: 'ObservedPeak',
   maxProperties: LIMITS.resources,
   description:
-    'Observed peak usage of one replica. On a destination node, the sum of max(request, peak) over all old and replacement replicas must fit.',
+    'Amounts by resource, such as `{"cpu": 2, "memory": "4Gi"}`. It is the type of `allocatable`, `requests`, `limits` and `peak`.',
 });
 export type ObservedPeak = z.infer<typeof ObservedPeak>;

@@ -5,12 +5,14 @@ import cluster from '../../../examples/cluster/objects.json?url';
 import clusterPrices from '../../../examples/cluster/prices.json?url';
 import gpu from '../../../examples/gpu/dump.json?url';
 import hand from '../../../examples/hand/snapshot.json?url';
+import shop from '../../../examples/shop/snapshot.json?url';
 import { DUMP_COMMAND } from '../../../src/kubernetes/warnings.ts';
 import { fetchAsset } from '../api/fetch-asset.ts';
 import { Problem } from '../api/problem.tsx';
 import type { Input } from '../input/convert.ts';
 
 const EXAMPLES = [
+  { title: 'Small shop', about: 'A latency limit and call stress decide where two services go.', url: shop },
   {
     title: 'Three nodes',
     about: 'One pod makes room so that another can leave the expensive node.',
