@@ -10,13 +10,21 @@ import { join, relative, sep } from 'node:path';
 const ROOT = join(import.meta.dirname, '..');
 const target = 'src/solver/version.ts';
 
+/** The code between a request's bytes and the solver, and between a plan and its report. It holds the built-in prices. */
+const CONVERTER = [
+  ...['input', 'kubernetes', 'network', 'planning', 'prices', 'reasons'],
+  ...['api/plans', 'api/reports', 'api/requests', 'api/snapshots'],
+].map((folder) => `src/${folder}`);
+
 /** Computes the solver version of the repository at `root`. */
 export function solverVersion(root = ROOT): string {
+  return versionOf(root, ['src/model', 'src/solver'], ['node_modules/highs/build/highs.wasm']);
+}
+
+function versionOf(root: string, folders: readonly string[], others: readonly string[] = []): string {
   const hash = createHash('sha256');
-  const sources = ['src/model', 'src/solver']
-    .flatMap((folder) => filesBelow(root, folder))
-    .filter((file) => file !== target);
-  for (const file of [...sources.sort(), 'node_modules/highs/build/highs.wasm']) {
+  const sources = folders.flatMap((folder) => filesBelow(root, folder)).filter((file) => file !== target);
+  for (const file of [...sources.sort(), ...others]) {
     const bytes = readFileSync(join(root, file));
     hash.update(`${file} ${bytes.length}\n`).update(bytes);
   }
@@ -34,7 +42,11 @@ function filesBelow(root: string, folder: string): string[] {
 function generated(): string {
   const comment =
     'Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS.';
-  return `/** ${comment} */\nexport const SOLVER_VERSION = '${solverVersion()}';\n`;
+  return `/** ${comment} */\nexport const SOLVER_VERSION = '${solverVersion()}';
+
+/** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
+export const CONVERTER_VERSION = '${versionOf(ROOT, CONVERTER)}';
+`;
 }
 
 if (import.meta.main) {

@@ -10,7 +10,9 @@ import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { CHUNK_LENGTH } from '../../src/store/chunk.ts';
 import { planById, savePlan } from '../../src/store/plans.ts';
 import { openStore } from '../../src/store/tenant-store.ts';
+import { deployment, list, node } from '../kubernetes/objects.ts';
 import { failingAt } from './failing-db.ts';
+import { keyOf } from './key-of.ts';
 import { startApp } from './start-app.ts';
 
 function start(replaced: Partial<Service> = {}) {
@@ -258,4 +260,74 @@ test('requests are solved one at a time, without interleaving', async () => {
   await Promise.all([1, 2, 3].map((maxSlots) => post({ snapshot, options: { maxSlots, strategy: 'ilp' } })));
   expect(steps.length).toBeGreaterThan(3);
   expect(steps).toEqual(steps.toSorted());
+});
+
+describe('a repeated request is answered from its bytes', () => {
+  const labels = { 'node.kubernetes.io/instance-type': 'm5.large' };
+  const dump = JSON.stringify(
+    list(
+      ['a', 'b'].map((name) => node(name, undefined, { labels })),
+      deployment('web', ['a']),
+      deployment('api', ['b']),
+    ),
+  );
+  const form = (maxMoves: string) => {
+    const body = new FormData();
+    body.set('dump', new Blob([dump]));
+    body.set('maxMoves', maxMoves);
+    return body;
+  };
+  /** Such a server refuses every dump that it reads. */
+  const NO_READING = { maxDumpMemory: 1 };
+  async function send(path: string, body: string | FormData, service: Partial<Service> = {}, headers = {}) {
+    const response = await start(service).app.request(`/v1/${path}`, { method: 'POST', body, headers });
+    const [cache, location] = ['Restow-Cache', 'Location'].map((name) => response.headers.get(name));
+    return { status: response.status, cache, location, text: await response.text() };
+  }
+  const PLANS = 'plans?reserve=none';
+
+  test.each([PLANS, `${PLANS}&scores=true`, 'scores?reserve=none', 'reports?steps=none&scores=true'])(
+    '%s',
+    async (path) => {
+      for (const body of [() => dump, () => form('1')]) {
+        const first = await send(path, body());
+        expect(await send(path, body(), NO_READING)).toEqual({ ...first, status: 200, cache: 'hit' });
+      }
+    },
+  );
+
+  test('unless its route, query, media types, fields, solver or tenant differ', async () => {
+    await send(PLANS, dump);
+    await send(PLANS, form('1'));
+    const others = [
+      await send('scores?reserve=none', dump, NO_READING),
+      await send('plans', dump, NO_READING),
+      await send(PLANS, dump, NO_READING, { 'Content-Type': 'application/yaml' }),
+      await send(PLANS, dump, NO_READING, { Accept: 'text/html' }),
+      await send(PLANS, form('0'), NO_READING),
+      await send(PLANS, dump, { ...NO_READING, solverVersion: 'next' }),
+      await send(
+        PLANS,
+        dump,
+        { ...NO_READING, keys: 'on' },
+        { Authorization: `Bearer ${(await keyOf('other', ['plan'])).key}` },
+      ),
+    ];
+    expect(others.map(({ status }) => status)).toEqual(others.map(() => 413));
+    expect((await send(PLANS, dump, { keys: 'on' })).status).toBe(401);
+  });
+
+  test('unless it is too large to hold, and then it streams', async () => {
+    const small = { maxBodyBytes: dump.length - 1 };
+    expect((await send(PLANS, dump, small)).status).toBe(200);
+    expect((await send(PLANS, dump, { ...small, ...NO_READING })).status).toBe(413);
+  });
+
+  test('and its scores never name a plan that has expired', async () => {
+    const first = await send(`${PLANS}&scores=true`, dump);
+    await env.DB.exec("DELETE FROM plans WHERE id LIKE 'pln%'");
+    const again = await send(`${PLANS}&scores=true`, dump);
+    expect(again).toMatchObject({ cache: 'miss', text: first.text });
+    expect((await start().app.request(again.location ?? '')).status).toBe(200);
+  });
 });

@@ -17,7 +17,15 @@ import { requestBody } from '../requests/format.ts';
 import { requestReader } from '../requests/reader.ts';
 import { readParameter } from '../requests/settings.ts';
 import type { Service } from '../service.ts';
-import { CACHE_HEADER, cachedAnswer } from './cache.ts';
+import {
+  type Answer,
+  answerByBody,
+  CACHE_HEADER,
+  type Cache,
+  cachedAnswer,
+  openCache,
+  saveAnswer,
+} from './cache.ts';
 import { readScoreRequest, SCORE_FIELDS, ScoreRequest } from './score-request.ts';
 import { requireCapacity } from './solving.ts';
 
@@ -54,13 +62,14 @@ export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
       },
     },
     async (context) => {
-      const { plan: given, workloads, ...request } = (await reader.read(context, service)).request;
-      if (given) return context.json<PlaceScores>(scorePlaces(request, given, workloads));
-      requireCapacity(service, request.snapshot);
-      const { json, state } = await cachedAnswer(context, service, request);
-      const plan: Plan = JSON.parse(json);
-      const answer: z.infer<typeof Scores> = { ...scorePlaces(request, plan, workloads), plan };
-      return context.json(answer, 200, { 'Restow-Cache': state });
+      const cache = openCache(context, service);
+      const digest = await reader.requestDigest(context, service);
+      const known = digest && (await answerByBody(cache, service, digest));
+      const answer = known || (await computeScores(context, service, cache));
+      if (!known) await saveAnswer(cache, service, digest, answer);
+      const state = cache.isUp ? answer.state : 'unavailable';
+      context.set('cache', state);
+      return context.body(answer.json, 200, { 'Content-Type': 'application/json', 'Restow-Cache': state });
     },
   );
   const stored = {
@@ -105,6 +114,16 @@ export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
       return answerStored(context, request, plan);
     },
   );
+}
+
+async function computeScores(context: Context<AppEnv>, service: Service, cache: Cache): Promise<Answer> {
+  const { plan: given, workloads, ...request } = (await reader.read(context, service)).request;
+  if (given) return { json: JSON.stringify(scorePlaces(request, given, workloads)), state: 'miss' };
+  requireCapacity(service, request.snapshot);
+  const { json, state } = await cachedAnswer(context, service, request, cache);
+  const plan: Plan = JSON.parse(json);
+  const answer: z.infer<typeof Scores> = { ...scorePlaces(request, plan, workloads), plan };
+  return { json: JSON.stringify(answer), state };
 }
 
 function answerStored(context: Context<AppEnv>, request: PlanRequest, plan: Plan): Response {

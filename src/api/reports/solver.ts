@@ -68,10 +68,10 @@ export class ReportSolver {
   readonly #cache: Cache;
   #state: 'hit' | 'miss' | 'bypass' = 'hit';
 
-  constructor(context: Context<AppEnv>, service: Service) {
+  constructor(context: Context<AppEnv>, service: Service, cache = openCache(context, service)) {
     this.#context = context;
     this.#service = service;
-    this.#cache = openCache(context, service);
+    this.#cache = cache;
   }
 
   /** The value of the `Restow-Cache` header. */

@@ -4,8 +4,9 @@ import {
   MultipartParseError,
   parseMultipartStream,
 } from '@remix-run/multipart-parser/future';
-import type { Bytes } from '../../input/bytes.ts';
+import { type Bytes, joined } from '../../input/bytes.ts';
 import { ReadError } from '../../input/read-error.ts';
+import { sha256 } from '../../model/canonical.ts';
 
 const MAX_PARTS = 1_000;
 
@@ -30,6 +31,23 @@ export async function visitForm(
     if (error instanceof MaxPartsExceededError) throw new ReadError(`the form has over ${MAX_PARTS} parts`);
     throw error instanceof MultipartParseError ? damaged : error;
   }
+}
+
+/** The digest of a form's names and contents, without the boundary that clients draw anew. Undefined if it is damaged. */
+export async function formDigest(contentType: string, body: Uint8Array): Promise<string | undefined> {
+  const parts: string[] = [];
+  async function* whole(): Bytes {
+    yield body;
+  }
+  try {
+    await visitForm(contentType, whole(), async (name, bytes) => {
+      parts.push(name, await sha256(joined(await Array.fromAsync(bytes))));
+    });
+  } catch (error) {
+    if (error instanceof ReadError) return undefined;
+    throw error;
+  }
+  return sha256(JSON.stringify(parts));
 }
 
 function streamOf(bytes: Bytes): ReadableStream<Uint8Array> {
