@@ -20,6 +20,7 @@ type question struct {
 	selectorQuestion
 	requestsQuestion
 	budgetQuestion
+	routingQuestion
 }
 
 func main() {
@@ -66,6 +67,8 @@ func answerTo(scheduler *scheduler, asked *question) (any, error) {
 		return selectors(&asked.selectorQuestion), nil
 	case "requests":
 		return requests(&asked.requestsQuestion), nil
+	case "routing":
+		return routing(&asked.routingQuestion), nil
 	case "budgets":
 		return budgets(&asked.budgetQuestion)
 	}

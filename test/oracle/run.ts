@@ -2,6 +2,7 @@ import { budgetQuestions } from './compare-budgets.ts';
 import { MODELLED, placementQuestions } from './compare-placement.ts';
 import { quantityQuestions } from './compare-quantities.ts';
 import { requestsQuestions } from './compare-requests.ts';
+import { routingQuestions } from './compare-routing.ts';
 import { selectorQuestions } from './compare-selectors.ts';
 import { ask, build } from './program.ts';
 import { Report } from './report.ts';
@@ -47,6 +48,11 @@ budgets.within('budgets that allow none', 500);
 budgets.within('budgets over pods of an owner without a scale', 50);
 budgets.within('moves of one replica that a budget judges', 1000);
 
+const routes = new Report('endpoints of a Service (the EndpointSlice controller and kube-proxy)');
+await ask(routingQuestions(seed, 1500, routes));
+for (const routing of ['even', 'same-zone', 'zone-hints', 'same-node', 'node-local'])
+  routes.within(`Services with the routing ${routing}`, 100);
+
 const moments = new Report('a pod on a node in the middle of a slot (the filter plugins)');
 const slots = new Report('a slot of two to four moves in every order (the filter plugins)');
 await ask(placementQuestions(seed, CLUSTERS, moments, slots));
@@ -58,7 +64,7 @@ for (const rule of MODELLED) moments.within(`verdicts in which ${rule} alone ref
 slots.within('slots that hold in every order', 500);
 slots.within('slots that do not', 500);
 
-const reports = [quantities, selectors, requests, budgets, moments, slots];
+const reports = [quantities, selectors, requests, budgets, routes, moments, slots];
 for (const report of reports) report.print();
 const [passed, failed] = (['passed', 'failed'] as const).map((key) =>
   reports.reduce((sum, report) => sum + report[key], 0),
