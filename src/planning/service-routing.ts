@@ -55,7 +55,7 @@ export function withRouting(
   const behind = new Map(proxied.map((service): [JsonRecord, Workload[]] => [service, []]));
   for (const { workload, services } of served)
     for (const service of services) behind.get(service)?.push(workload);
-  const topology = topologyOf(nodes);
+  const topology = topologyOf(nodes, objects);
   const routings = new Map(
     behind.entries().map(([service, some]) => [service, routingOf(service, some, topology)]),
   );
@@ -110,15 +110,17 @@ interface Topology {
   readonly minor: number | undefined;
 }
 
-function topologyOf(nodes: readonly ClusterNode[]): Topology {
+function topologyOf(nodes: readonly ClusterNode[], objects: ObjectIndex): Topology {
   const workers = nodes
     .filter(({ ready, labels }) => ready && !CONTROL_PLANE.some((key) => labels.has(key)))
     .map(({ labels, allocatable }) => ({ zone: labels.get(ZONE), cpu: Number(allocatable.get('cpu') ?? 0) }));
   const zones = Map.groupBy(workers.every(({ zone, cpu }) => zone && cpu) ? workers : [], ({ zone }) => zone);
-  const minors = nodes.flatMap(
-    ({ object }) =>
-      /^v?1\.(\d+)/.exec(String(recordAt(object, 'status', 'nodeInfo')['kubeletVersion']))?.[1] ?? [],
-  );
+  const minors = objects
+    .all('Node')
+    .flatMap(
+      (object) =>
+        /^v?1\.(\d+)/.exec(String(recordAt(object, 'status', 'nodeInfo')['kubeletVersion']))?.[1] ?? [],
+    );
   return {
     zoneOf: new Map(nodes.map(({ name, labels }) => [name, labels.get(ZONE)])),
     cpu: Array.from(zones.values(), (members) => members.reduce((sum, { cpu }) => sum + cpu, 0)),

@@ -29,6 +29,7 @@ Cost      12 -> 2 USD per hour, saves 10 (83.33 %)
 Moves     2 moves in 2 slots
 Status    proved optimal (ilp, 1234 work units)
 Options   minimize price + 0.04 x (moves + slots); at most 2 moves in 2 slots; latency in slots
+Calls     mean round trip 0.007 → 0 ms
 Latency   0 of 1 limits met before, 1 after
 
 Slot  Workload   Replicas  From  To  Empties  USD/h after

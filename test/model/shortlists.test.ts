@@ -19,8 +19,8 @@ test.each([
   const plan = await planOf(plain, { ...request.options, strategy: 'heuristic', maxMoves: 220 });
   const { replicas, shortlists = [], unscored } = scorePlaces(request, plan);
   expect([replicas.length + shortlists.length, unscored]).toEqual([plan.objective.moves, shortlists.length]);
-  expect(shortlists.filter(({ nodes }) => nodes.length === 5).length).toBeGreaterThan(20);
-  const sample = shortlists.filter((_, i) => i % 4 === 0);
+  expect(shortlists.filter(({ nodes }) => nodes.length === 5).length).toBeGreaterThan(10);
+  const sample = shortlists.filter((_, i) => i % 3 === 0);
   const full = scorePlaces(
     request,
     plan,

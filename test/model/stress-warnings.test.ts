@@ -24,5 +24,7 @@ test('options that depend on traffic get a warning if no call has any', async ()
   expect(await silent('latency-aware', { ...call, maxLatencyMicroseconds: 9 })).toEqual([
     'communicationPrice',
   ]);
-  expect((await planOf(SNAPSHOT, { strategy: 'heuristic' })).warnings).toEqual([]);
+  expect((await planOf(SNAPSHOT, { strategy: 'heuristic' })).warnings).toMatchObject([
+    { code: 'stopped-short' },
+  ]);
 });

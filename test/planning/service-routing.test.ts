@@ -57,8 +57,13 @@ test.each([
     'shared-service',
   ],
 ])('the routing of a Service with %s', async (_, objects, routing, assumed = undefined) => {
-  const { out } = await restow('snapshot', file(list(nodes(EVEN), deployment('api', EVEN), objects)));
-  const { workloads, warnings = [] } = JSON.parse(out);
+  const { out } = await restow(
+    'snapshot',
+    '-o',
+    'json',
+    file(list(nodes(EVEN), deployment('api', EVEN), objects)),
+  );
+  const { workloads, warnings = [] } = JSON.parse(out).snapshot;
   expect(workloads[0].routing).toBe(routing);
   const codes = warnings
     .map(({ code }: { code: string }) => code)
@@ -144,6 +149,6 @@ test('a saving from gathering pods is shown apart, and verify misses it once the
   const { gathering, monthlySaving, risks, plan: planned } = await report(dump, ...CALLS);
   expect(gathering).toEqual({ monthlySaving, workloads: ['shop/api', 'shop/web'] });
   expect(risks?.find(({ code }) => code === 'gathering')?.message).toContain('fades with their next rollout');
-  const verified = JSON.parse((await restow('verify', file(planned), '--objects', dump, '--json')).out);
+  const verified = JSON.parse((await restow('verify', file(planned), '--objects', dump, '-o', 'json')).out);
   expect(verified).toMatchObject({ outcome: 'missed', bill: { now: planned.bill?.before } });
 });

@@ -132,7 +132,7 @@ function changedHints({ workloads, nodes }: Snapshot, { plan, recomputed }: Chec
       const effect = isOff
         ? 'turns off the topology hints of'
         : 'may hand some replicas to other zones in the topology hints of';
-      const message = `The zones' shares of CPU change, so Kubernetes ${effect} ${subject}. More traffic then crosses zones than the plan counts.`;
+      const message = `The zones' shares of CPU change, so Kubernetes ${effect} ${subject}. More traffic then crosses zones than the plan counts${isOff ? '' : ', and the load can get uneven'}.`;
       return [{ code: isOff ? 'hints-off' : 'hints-changed', subject, message }];
     })
     .sort((a, b) => byName(b.code, a.code) || byName(a.subject, b.subject));

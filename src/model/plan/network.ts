@@ -31,16 +31,10 @@ const changes = z.array(CallChange).meta({ maxItems: LIMITS.calls });
 
 export const PlanNetwork = z
   .strictObject({
-    meanRoundTripMicroseconds: NumberChange.optional().describe(
-      'Weighted by stress, if any call has some. Omitted if a latency that it needs is unknown.',
-    ),
-    crossLocationPercent: NumberChange.optional().describe(
-      'The share of stress between different locations. Omitted without stress.',
-    ),
-    crossZonePercent: NumberChange.optional().describe(
-      "The same between zones, if the nodes' labels name several.",
-    ),
-    crossRegionPercent: NumberChange.optional().describe('The same between regions, if several are known.'),
+    meanRoundTripMicroseconds: NumberChange.optional(),
+    crossLocationPercent: NumberChange.optional(),
+    crossZonePercent: NumberChange.optional(),
+    crossRegionPercent: NumberChange.optional(),
     slower: changes.describe('The calls that get slower, the largest change first.'),
     faster: changes.describe('The calls that get faster, the largest change first.'),
     missed: z
@@ -50,7 +44,8 @@ export const PlanNetwork = z
   })
   .meta({
     id: 'PlanNetwork',
-    description: 'What the plan does to the calls. Present if the snapshot has calls or paths.',
+    description:
+      'What the plan does to the calls. Present if the snapshot has calls or paths. The mean round trip and the shares of traffic between locations, zones and regions are weighted by stress. Each is omitted where it is unknown.',
   });
 export type PlanNetwork = z.infer<typeof PlanNetwork>;
 

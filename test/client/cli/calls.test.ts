@@ -20,7 +20,11 @@ test('the screen names a slower call, and what it costs to avoid that', async ()
   expect(text).toContain('mean round trip 0 → 90 ms; traffic between locations 0 → 100 %');
   expect(text).toContain('! The call default/api -> default/db gets slower: from 0 ms to 90 ms.');
   expect(text).toContain('costs 292 USD a month of the saving (--keep-latency)');
-  expect(await screen(CROWDED, '--keep-latency', '--explain')).toContain('no call may get slower than today');
+  const tight = {
+    ...CROWDED,
+    nodes: CROWDED.nodes.with(0, { ...CROWDED.nodes[0], allocatable: { cpu: 2 } }),
+  };
+  expect(await screen(tight, '--keep-latency', '--explain')).toContain('no call may get slower than today');
 });
 
 test('a limit that stays missed is named, with a strategy that meets it', async () => {

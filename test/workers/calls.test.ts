@@ -1,0 +1,57 @@
+import { describe, expect, test } from 'vitest';
+import { CHATTY, CROWDED, LATE } from '../generate/regions.ts';
+import { asForm, asJson, json, ROUTES, send } from './planning-routes.ts';
+
+describe.each(Object.entries(ROUTES))('%s', (_, plan) => {
+  test('a service moves to its database where that costs nothing', async () => {
+    for (const snapshot of [CHATTY, LATE])
+      expect((await plan(asJson(snapshot))).slots).toMatchObject([{ moves: [{ to: 'b-near' }] }]);
+  });
+
+  test('a slower call is named, and keepLatency prevents it down to its floor', async () => {
+    const { network } = await plan(asJson(CROWDED));
+    expect(network?.slower).toEqual([{ from: 'default/api', to: 'default/db', before: 0, after: 90_000 }]);
+    expect((await plan(asJson(CROWDED, 'keepLatency=true'))).slots).toEqual([]);
+    expect(
+      (await plan(asJson(CROWDED, 'keepLatency=true&latencyFloorMicroseconds=90000'))).slots,
+    ).toHaveLength(1);
+  });
+});
+
+test('a far node keeps its score, and shows its late calls and its communication', async () => {
+  const snapshot = JSON.stringify({
+    ...LATE,
+    calls: LATE.calls?.map((call) => ({ ...call, stress: '20M' })),
+  });
+  const { scores } = await json(send('POST', 'plans', asForm({ snapshot }, 'scores=true')));
+  expect(scores.replicas[0].nodes.slice(0, 2)).toEqual([
+    { node: 'b-near', score: 100, extenderScore: 10, extraPerHour: '0', rank: 1 },
+    {
+      node: 'a-far',
+      score: 99,
+      extenderScore: 9,
+      extraPerHour: '0',
+      rank: 2,
+      lateCalls: 1,
+      extraBytesInFlight: 1_800_000,
+    },
+  ]);
+});
+
+test('a report prices keepLatency', async () => {
+  const { keepLatency } = await json(send('POST', 'reports', asJson(CROWDED)));
+  expect(keepLatency).toEqual({
+    monthlyCost: '292',
+    monthlySaving: '0',
+    moves: 0,
+    flags: ['--keep-latency'],
+  });
+});
+
+test('a check refuses a plan that hides a slower call', async () => {
+  const plan = await ROUTES['plans'](asJson(CROWDED));
+  const check = (network: object) =>
+    json(send('POST', 'checks', asJson({ snapshot: CROWDED, plan: { ...plan, network } })));
+  expect((await check({ ...plan.network })).valid).toBe(true);
+  expect((await check({ ...plan.network, slower: [] })).violations).toMatchObject([{ rule: 'claims' }]);
+});
