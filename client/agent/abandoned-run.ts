@@ -5,15 +5,19 @@ import { throwUnless, throwUnlessOutdated } from '../cluster/api-error.ts';
 import { type Connection, Kube } from '../cluster/kube.ts';
 import { listAll, objectPath } from '../cluster/resources.ts';
 import { deletionCostPatch } from '../execute/act/act.ts';
+import { cheapenedPods, restoreCosts } from '../execute/act/restore-costs.ts';
+import type { RunContext } from '../execute/context.ts';
 import { hasLowestCost } from '../execute/decide/adopt/steps.ts';
 import { surgeOf, surgePatch } from '../execute/decide/scale/surge-mark.ts';
 import { youngestUnsteered } from '../execute/decide/ungated.ts';
 import { Journal, type Progress } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
-import { cordonedBy, uncordon } from '../execute/nodes/cordon.ts';
+import { markNodes } from '../execute/nodes/apply-marks.ts';
+import { cordonedBy } from '../execute/nodes/cordon.ts';
+import { SHIELD_IDLE_MS } from '../execute/nodes/marks.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { reopenNeededNodes } from '../execute/nodes/reopen.ts';
-import { unshield } from '../execute/nodes/shield.ts';
+import { shieldEvenIfDrifted, unshield } from '../execute/nodes/shield.ts';
 import { failedReplacements } from '../execute/observe/copies.ts';
 import {
   controllerOf,
@@ -28,6 +32,7 @@ import { rolloutOf } from '../execute/observe/watcher.ts';
 import type { Group } from '../execute/plan/group.ts';
 import { needsGate, stopsFirst } from '../execute/plan/group.ts';
 import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
+import { liftIdleShields, liftOrphanedShields, rememberUncordoned } from './idle-shields.ts';
 
 export const ABANDON_AFTER_S = 90;
 /** The time that a ReplicaSet needs to notice a deletion cost. */
@@ -48,54 +53,71 @@ export function needsClient({ stage, paused, waits, epoch, sweptIn }: Progress):
   return stage !== undefined || (paused === undefined && waits?.for !== 'commit');
 }
 
-/** Undoes the unfinished work of a run without a client, and leaves it paused for `resume`, `rollback` or `abort`. */
+/**
+ * Undoes the unfinished work of a run without a client, and leaves it paused for `resume`, `rollback` or `abort`.
+ * A run that waits for a person only loses its shields, and later.
+ */
 export async function cleanUpAbandoned(
   reader: Kube,
   { connection, after, command }: Cleanup,
   say: (line: string) => void,
 ): Promise<void> {
   const known = await Journal.read(reader);
-  if (known === undefined || (await Lease.isTaken(reader))) return;
+  if (known === undefined) return liftOrphanedShields(reader, say);
+  if (await Lease.isTaken(reader)) return;
   await reopenNeededNodes(reader, known, say);
-  if (!needsClient(known.progress) || (await Lease.idleTime(reader)) < after) return;
+  const { epoch, sweptIn } = known.progress;
+  if (
+    sweptIn === epoch ||
+    (await Lease.idleTime(reader)) < (needsClient(known.progress) ? after : SHIELD_IDLE_MS)
+  )
+    return;
   const lease = await Lease.take(reader, false);
   try {
     const kube = new Kube(connection, { fence: () => lease.assertHeld() });
     const journal = await Journal.read(kube);
-    if (journal === undefined || !needsClient(journal.progress)) return;
-    const { run, stage, paused, claims } = journal.progress;
-    await journal.write({ epoch: lease.epoch, paused });
-    // Once a removal command has run, its nodes may be shutting down.
-    await uncordon(kube, run, await cordonedBy(kube, run), claims === undefined ? 'open' : 'stay');
-    await unshield(kube);
-    if (stage !== undefined && !(await withdraw(kube, journal.underWay?.groups ?? []))) return;
-    // Only a client can send a recreated pod back that does not start on its target.
-    const groups =
-      journal.underWay?.groups.filter(
-        ({ way: method }) => stopsFirst(method) && stage && stage !== 'arrive',
-      ) ?? [];
-    await journal.write(
-      { stage: groups.length > 0 ? 'undo' : undefined, paused },
-      { groups, isGated: groups.some(needsGate) },
-    );
-    await removeUnused({ kube, journal, lease, say }, command).catch((error: unknown) => {
-      throwUnless(403)(error);
-      say(
-        'Warning: the sweeper has no permission to delete NodeClaims, so Karpenter must remove the empty nodes',
-      );
-    });
-    // A node that is left over must be usable again for `resume`.
-    await uncordon(kube, run, await cordonedBy(kube, run));
-    await journal.write({ paused: paused ?? ABANDONED, sweptIn: lease.epoch });
-    SLOTS_TAKEN_BACK.add();
-    say(`Cleaned up the abandoned run ${run}`);
+    if (journal?.progress.epoch !== epoch) return;
+    await rememberUncordoned(kube, journal);
+    if (needsClient(journal.progress)) await undoRun({ kube, journal, lease, say }, command);
+    else await liftIdleShields(kube, journal, say);
   } finally {
     await lease.release(false);
   }
 }
 
+async function undoRun(
+  context: Pick<RunContext, 'kube' | 'journal' | 'lease' | 'say'>,
+  command: string | undefined,
+): Promise<void> {
+  const { kube, journal, lease, say } = context;
+  const { run, stage, paused, claims } = journal.progress;
+  await journal.write({ epoch: lease.epoch, paused });
+  // Once a removal command has run, its nodes may be shutting down.
+  await markNodes(kube, await cordonedBy(kube, run), claims === undefined ? 'open' : 'detach', { journal });
+  const underWay = journal.underWay?.groups ?? [];
+  if (stage !== undefined && !(await withdraw(kube, run, underWay))) return unshield(kube, journal);
+  // Only a client can send a recreated pod back that does not start on its target.
+  const groups = underWay.filter(({ way: method }) => stopsFirst(method) && stage && stage !== 'arrive');
+  await journal.write(
+    { stage: groups.length > 0 ? 'undo' : undefined, paused },
+    { groups, isGated: groups.some(needsGate) },
+  );
+  try {
+    await removeUnused(context, command);
+  } catch (error) {
+    throwUnless(403)(error);
+    say(
+      'Warning: the sweeper has no permission to delete NodeClaims, so Karpenter must remove the empty nodes',
+    );
+  }
+  await unshield(kube, journal);
+  await journal.write({ paused: paused ?? ABANDONED, sweptIn: lease.epoch });
+  SLOTS_TAKEN_BACK.add();
+  say(`Cleaned up the abandoned run ${run}`);
+}
+
 /** @returns false while a Deployment has to keep its extra replicas */
-async function withdraw(kube: Kube, groups: readonly Group[]): Promise<boolean> {
+async function withdraw(kube: Kube, run: string, groups: readonly Group[]): Promise<boolean> {
   const all = await listAll(kube, 'Pod');
   for (const pod of failedReplacements(groups, all))
     await kube.delete(podPath(pod), { preconditions: { uid: uidOf(pod) } }).catch(throwUnlessOutdated);
@@ -104,9 +126,9 @@ async function withdraw(kube: Kube, groups: readonly Group[]): Promise<boolean> 
   const surged = await listAll(kube, 'Deployment');
   for (const group of groups) {
     const deployment = surged.find(({ metadata }) => metadata?.uid === group.deployment);
-    await withdrawPods(kube, group, pods, byUid);
+    await withdrawPods(kube, run, group, pods, byUid);
     for (const pod of deployment ? unsteered(group, deployment, pods) : [])
-      await setCost(kube, group, pod, true);
+      await cheapen(kube, run, group, pod);
   }
   await sleep(COST_DELAY_MS);
   let isComplete = true;
@@ -127,14 +149,21 @@ async function withdraw(kube: Kube, groups: readonly Group[]): Promise<boolean> 
         surgePatch(deployment, { ...mark, extra: 0 }),
       );
   }
-  // Gives the ReplicaSets time to delete the copies, so that their nodes count as unused.
-  await sleep(COST_DELAY_MS);
+  await restoreCosts(kube, await survivorsOf(kube, groups), groups);
   return isComplete;
+}
+
+/** Gives the ReplicaSets time to delete the copies, so that their nodes count as unused. */
+async function survivorsOf(kube: Kube, groups: readonly Group[], looks = 5): Promise<Pod[]> {
+  await sleep(COST_DELAY_MS);
+  const pods = cheapenedPods(groups, await listAll(kube, 'Pod'));
+  return pods.length > 0 && looks > 1 ? survivorsOf(kube, groups, looks - 1) : pods;
 }
 
 /** Deletes unadopted copies, and makes the others the first that a scale-down deletes. */
 async function withdrawPods(
   kube: Kube,
+  run: string,
   group: Group,
   pods: readonly Pod[],
   byUid: ReadonlyMap<string, Pod>,
@@ -144,9 +173,9 @@ async function withdrawPods(
     for (const copy of pods.filter((pod) => moveOf(pod) === id)) {
       if (isSpareCopy(copy))
         await kube.delete(podPath(copy), { preconditions: { uid: uidOf(copy) } }).catch(throwUnlessOutdated);
-      else if (group.way === 'scale' && original !== undefined) await setCost(kube, group, copy, true);
+      else if (group.way === 'scale' && original !== undefined) await cheapen(kube, run, group, copy);
     }
-    if (original !== undefined && hasLowestCost(original)) await setCost(kube, group, original, false);
+    if (original !== undefined && hasLowestCost(original)) await restoreCosts(kube, [original], [group]);
   }
 }
 
@@ -169,8 +198,9 @@ function unsteered(
   return youngestUnsteered(podMoves, own, surplus - goingFirst.length);
 }
 
-async function setCost(kube: Kube, group: Group, pod: Pod, isCheap: boolean): Promise<void> {
-  await kube.patch(podPath(pod), deletionCostPatch(group, pod, isCheap)).catch(throwUnlessOutdated);
+async function cheapen(kube: Kube, run: string, group: Group, pod: Pod): Promise<void> {
+  if (pod.spec?.nodeName) await shieldEvenIfDrifted(kube, run, [pod.spec.nodeName]);
+  await kube.patch(podPath(pod), deletionCostPatch(group, pod, true)).catch(throwUnlessOutdated);
 }
 
 /** Runs on every replica, because the run's lease admits only one at a time. */

@@ -50,6 +50,7 @@ export class Agent {
   #reported: { saving: string; at: number } | undefined;
   #requested: string | undefined;
   #deferrals = 0;
+  #nextReport = 0;
 
   constructor(
     kube: Kube,
@@ -102,13 +103,12 @@ export class Agent {
     const cycle = new PlanningCycle(this.#kube, this.#config, planning, this.#say, this.#parts.reports);
     const isAutomatic = this.#config.mode === 'automatic';
     return async () => {
-      if (isAutomatic && (await this.#orders.isUnderWay())) return this.#advance(signal);
+      const isOwn = isAutomatic && (await this.#orders.isUnderWay());
+      const delay = isOwn ? await this.#advance(signal) : Math.min(planning.interval, PAUSE_MS);
+      if (isOwn && delay < PAUSE_MS) return delay;
       const journal = await Journal.read(this.#kube);
-      if (journal !== undefined) {
-        const code = journal.runSpec.approval?.byAgent ? 'Running' : 'OtherRun';
-        await cycle.status.set({ code, detail: `the run ${journal.progress.run} is open` });
-        return Math.min(planning.interval, PAUSE_MS);
-      }
+      if (journal !== undefined) await this.#besideRun(journal, cycle, signal);
+      if (journal !== undefined || isOwn) return delay;
       const at = Date.now();
       const blind = async (error: Error): Promise<never> => {
         const detail = `cannot read or plan the cluster: ${error.message}`;
@@ -117,12 +117,29 @@ export class Agent {
       };
       const view = await this.#view().catch(blind);
       const due = await cycle.run(view, at, signal).catch(blind);
-      if (isAutomatic || this.#config.mode === 'report') await this.#report(view.snapshot, cycle.saving);
+      await this.#report(view.snapshot, cycle.saving);
       if (due === undefined) this.#deferrals = 0;
       else if (isAutomatic) return this.#start(due, view, cycle, planning);
       else await this.#request(due);
       return cycle.delay;
     };
+  }
+
+  /** A run that waits for a person may do so for days, so reports go on beside it. */
+  async #besideRun({ runSpec, progress }: Journal, cycle: PlanningCycle, signal: AbortSignal): Promise<void> {
+    const { run, paused, waits } = progress;
+    if (paused === undefined && waits?.for !== 'commit') {
+      this.#nextReport = 0;
+      const code = runSpec.approval?.byAgent ? 'Running' : 'OtherRun';
+      return cycle.status.set({ code, detail: `the run ${run} is open` });
+    }
+    const at = Date.now();
+    if (at < this.#nextReport) return;
+    const view = await this.#view();
+    const detail = `the run ${run} ${paused === undefined ? 'waits for its commit' : 'is paused'}`;
+    await cycle.run(view, at, signal, { code: 'OtherRun', detail });
+    await this.#report(view.snapshot, cycle.saving);
+    this.#nextReport = at + cycle.delay;
   }
 
   /** Starts a due plan, unless an autoscaler is about to outdate it. @returns milliseconds until the next step */
@@ -163,6 +180,7 @@ export class Agent {
 
   /** Tells the service what the report found, if that has changed or an hour has passed. */
   async #report(snapshot: Snapshot, saving: string | undefined): Promise<void> {
+    if ((this.#config.mode ?? 'approve') === 'approve') return;
     const { saving: last, at = 0 } = this.#reported ?? {};
     if (!this.#service || saving === undefined || (saving === last && Date.now() - at < CONFIRM_MS)) return;
     try {

@@ -17,6 +17,7 @@ import {
   isOverdue,
   isTerminating,
   isUnneeded,
+  wasUncordoned,
 } from '../execute/nodes/emptied-label.ts';
 import type { BackOff } from './back-off.ts';
 import type { AgentConfig, Mode } from './config.ts';
@@ -47,6 +48,8 @@ export interface AgentStatus extends Stored {
   readonly closing?: readonly string[];
   /** The nodes that were reopened because nothing removed them. */
   readonly outstayed?: readonly string[];
+  /** The nodes that plans keep because a person has uncordoned them. */
+  readonly uncordoned?: readonly string[];
 }
 
 /** Publishes the agent's reason. A new one is also logged, and recorded as an Event. */
@@ -122,6 +125,7 @@ export async function agentStatus(kube: Kube): Promise<AgentStatus | undefined> 
     stuck: named((node) => isOverdue(node, Date.now()), leaving),
     closing: named(isClosing),
     outstayed: named((node) => hasOutstayed(node)),
+    uncordoned: named((node) => wasUncordoned(node, Date.now())),
   };
 }
 
@@ -142,6 +146,7 @@ export function statusText(
     stuck = [],
     closing = [],
     outstayed = [],
+    uncordoned = [],
   }: AgentStatus,
   now: number,
 ): string {
@@ -168,6 +173,7 @@ export function statusText(
     stuck.length > 0 && `Still being removed after policy.removalTimeout: ${someOf(stuck)}`,
     closing.length > 0 && `Cordoned until their Jobs end: ${someOf(closing)}`,
     outstayed.length > 0 && `Not removed in time, so reopened and kept for now: ${someOf(outstayed)}`,
+    uncordoned.length > 0 && `Uncordoned by a person, so kept for now: ${someOf(uncordoned)}`,
   ];
   return `${lines.filter(Boolean).join('\n')}\n`;
 }

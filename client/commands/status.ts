@@ -1,10 +1,12 @@
 import { agentStatus, statusText } from '../agent/status.ts';
+import { throwUnless } from '../cluster/api-error.ts';
 import { Kube } from '../cluster/kube.ts';
 import { listAll } from '../cluster/resources.ts';
 import { CONNECTION_FLAGS, sayCluster } from '../cluster/source.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
-import { reportOf, reportText } from '../execute/status/report.ts';
+import { shieldedNodes } from '../execute/nodes/shield.ts';
+import { reportOf, reportText, shieldText } from '../execute/status/report.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
 import type { Command } from './command.ts';
@@ -27,16 +29,17 @@ ${OUTPUT_HELP}`,
     const agentText = agent
       ? `\n${statusText(agent, Date.now())}`
       : 'No agent has reported in this cluster\n';
+    const shielded = (await shieldedNodes(kube).catch(throwUnless(403))) ?? [];
+    const more = { ...(shielded.length > 0 && { shielded }), ...(agent && { agent }) };
+    const moreText = shielded.length > 0 ? `${shieldText(shielded)}\n${agentText}` : agentText;
     if (journal === undefined) {
-      terminal.out(format({ ...(agent && { agent }) }, () => `No run in progress\n${agentText}`));
+      terminal.out(format(more, () => `No run in progress\n${moreText}`));
       return 0;
     }
     const isWorkedOn = await Lease.isTaken(kube);
     const pods = journal.progress.stage && (await listAll(kube, 'Pod'));
     const report = reportOf(journal, isWorkedOn, pods);
-    terminal.out(
-      format({ ...report, ...(agent && { agent }) }, () => reportText(report, Date.now()) + agentText),
-    );
+    terminal.out(format({ ...report, ...more }, () => reportText(report, Date.now()) + moreText));
     return 0;
   },
 };

@@ -1,19 +1,24 @@
 import { throwUnlessOutdated } from '../cluster/api-error.ts';
 import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
 import { evict } from './act/act.ts';
+import { cheapenedPods, restoreCosts } from './act/restore-costs.ts';
 import { whileSteering } from './act/steering.ts';
 import type { BatchContext, RunContext } from './context.ts';
 import { reconcileGroups } from './control-loop.ts';
 import { describeReturnedPods } from './decide/recreate/steps.ts';
 import type { Stage } from './decide/step.ts';
+import { idleNodes } from './end-run.ts';
 import { Stuck, Unsafe } from './errors.ts';
 import { assertReplacements } from './guard/removal.ts';
 import type { Journal, UnderWay } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
-import { cordon, uncordon } from './nodes/cordon.ts';
+import { markNodes } from './nodes/apply-marks.ts';
+import { isUnneeded } from './nodes/emptied-label.ts';
 import { heldNodes } from './nodes/held-room.ts';
+import { shieldEvenIfDrifted, surgeSources } from './nodes/shield.ts';
 import { failedReplacements } from './observe/copies.ts';
-import { isLive } from './observe/pods.ts';
+import { nodeNamed } from './observe/nodes.ts';
+import { isLive, uidOf } from './observe/pods.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
 import { nodeEvents, recordEvents, workloadEvents } from './status/events.ts';
 import { awaitBalancers } from './wait/balancers.ts';
@@ -40,7 +45,8 @@ export async function moveBatch(
   if (firstStage === 'undo') return undo(context, batch, underWay);
   try {
     if (firstStage === 'arrive') {
-      await cordon(kube, run, nodesToCordon(journal));
+      await shieldEvenIfDrifted(kube, run, [...surgeSources(groups)]);
+      await markNodes(kube, nodesToCordon(journal, batch), 'close', { journal });
       await reconcileGroups(batch, groups, 'arrive', timeouts);
       // A fast workload's target may have failed while a slow one was starting.
       const [live, nodes] = [[...batch.pods.all].filter(isLive), [...batch.nodes.all]];
@@ -59,6 +65,7 @@ export async function moveBatch(
   const isSlotDone = movesDone >= journal.runSpec.slots[slot].moves.length;
   const emptied = isSlotDone ? journal.runSpec.slots[slot].emptied : [];
   await disarmGate();
+  await restoreSurvivors(batch, underWay);
   await awaitBalancers(batch, groups);
   await awaitTermination(batch, groups, emptied);
   await awaitDetachment(batch, emptied);
@@ -72,13 +79,27 @@ export async function moveBatch(
   ]);
 }
 
-/** Nodes that the current slot drains or clears for pending pods, and that no later move needs. */
-function nodesToCordon({ runSpec, progress }: Journal): string[] {
+function restoreSurvivors({ kube, pods, sentAway }: BatchContext, { groups }: UnderWay): Promise<void> {
+  const survivors = cheapenedPods(groups, pods.all).filter((pod) => !sentAway.has(uidOf(pod)));
+  return restoreCosts(kube, survivors, groups);
+}
+
+/**
+ * Nodes that the current slot drains or clears for pending pods, and that no later move needs. Where the scheduler
+ * places a successor, all nodes that are to go are closed, because it is not evicted a second time.
+ */
+function nodesToCordon({ runSpec, progress, underWay }: Journal, { nodes }: BatchContext): string[] {
+  const approval = approvalOf(runSpec);
   const rest = runSpec.slots.slice(progress.slot);
-  const sources = new Set(rest[0].moves.map(({ from }) => from));
-  for (const { to } of movesOf(rest)) sources.delete(to);
-  const closing = [...rest.flatMap(({ emptied }) => emptied), ...heldNodes(approvalOf(runSpec))];
-  return closing.filter((node) => sources.has(node));
+  const targets = new Set(movesOf(rest).map(({ to }) => to));
+  const closing = new Set([...rest.flatMap(({ emptied }) => emptied), ...heldNodes(approval)]);
+  if (!underWay?.groups.some(({ way: method }) => method === 'evict'))
+    return [...closing.intersection(new Set(rest[0].moves.map(({ from }) => from))).difference(targets)];
+  // A cordon would restart Cluster Autoscaler's wait for an unneeded node, which the scheduler avoids anyway.
+  const idle = idleNodes(approval, runSpec.terms ?? {}).filter(
+    (name) => !isUnneeded(nodeNamed(nodes.all, name) ?? {}),
+  );
+  return [...closing.union(new Set(idle)).difference(targets)];
 }
 
 /**
@@ -93,7 +114,7 @@ async function undo(
   const { groups } = underWay;
   await journal.write({ stage: 'undo' });
   // A recreated pod that goes back needs its old node.
-  await uncordon(kube, journal.progress.run, nodesToCordon(journal));
+  await markNodes(kube, nodesToCordon(journal, batch), 'open', { journal });
   try {
     await whileSteering(batch, groups, 'undo', () => reconcileGroups(batch, groups, 'undo', timeouts));
   } catch (error) {
@@ -103,6 +124,7 @@ async function undo(
   // Nothing else deletes the pods that a kubelet has failed. An eviction needs no further permission.
   for (const pod of failedReplacements(groups, batch.pods.all))
     await evict(kube, pod).catch(throwUnlessOutdated);
+  await restoreSurvivors(batch, underWay);
   for (const line of describeReturnedPods(batch.pods.all, groups)) say(line);
   await journal.write({ stage: undefined }, { ...underWay, groups: [] });
   SLOTS_TAKEN_BACK.add();

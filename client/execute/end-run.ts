@@ -4,7 +4,7 @@ import { listAll } from '../cluster/resources.ts';
 import { colour } from '../terminal/terminal.ts';
 import type { RunContext } from './context.ts';
 import { finish } from './finish.ts';
-import { uncordon } from './nodes/cordon.ts';
+import { markNodes } from './nodes/apply-marks.ts';
 import { releaseRoom } from './nodes/held-room.ts';
 import { removeNodes, removeUnused } from './nodes/remove-nodes.ts';
 import { nodesInUse } from './nodes/retention.ts';
@@ -26,11 +26,11 @@ export async function endRun(
   const { kube, journal, say } = context;
   const { slots, deferred = [], terms: runPolicy = {} } = journal.runSpec;
   const approval = approvalOf(journal.runSpec);
-  const { skipped = {}, isCommitted, run } = journal.progress;
+  const { skipped = {}, isCommitted } = journal.progress;
   const room = await releaseRoom(context);
   for (const line of room.lines) say(line);
   if (runPolicy.commit && !isCommitted) {
-    await uncordon(kube, run, Object.keys(skipped));
+    await markNodes(kube, Object.keys(skipped), 'open', { journal });
     await journal.write({ waits: { for: 'commit' } });
     for (const [node, why] of Object.entries(skipped)) say(`${node} stays: ${why}`);
     say(

@@ -11,8 +11,10 @@ import { Journal } from './journal/journal.ts';
 import { Interrupted, Lease, LeaseLost } from './journal/lease.ts';
 import { Paused } from './journal/paused.ts';
 import { cordonedBy } from './nodes/cordon.ts';
+import { shieldedNodes } from './nodes/shield.ts';
 import { DRAIN_TIMEOUT_S } from './reconcile.ts';
 import { Run } from './run.ts';
+import { shieldText } from './status/report.ts';
 import { withOutageRetries } from './wait/api-outage.ts';
 
 export const EXECUTION_HELP = `  --slots N            pause after N slots
@@ -121,7 +123,10 @@ async function sayWhatRemains(
 ): Promise<void> {
   const cordoned = await cordonedBy(kube, progress.run).catch(() => []);
   if (cordoned.length > 0) say(`Cordoned until the run ends: ${cordoned.join(', ')}`);
-  if (isAttended) say('Next: kubectl restow resume, rollback or abort');
+  if (!isAttended) return;
+  const shielded = await shieldedNodes(kube).catch(() => []);
+  if (shielded.length > 0) say(shieldText(shielded));
+  say('Next: kubectl restow resume, rollback or abort');
 }
 
 /** The journal of the cluster's run. @throws Failure when there is none */

@@ -1,7 +1,7 @@
 import { deleteAllBindings } from './act/gate.ts';
 import type { RunContext } from './context.ts';
 import { CommandLog } from './nodes/command-log.ts';
-import { cordonedBy, uncordon } from './nodes/cordon.ts';
+import { cordonedBy } from './nodes/cordon.ts';
 import { leaveCordoned } from './nodes/hand-over.ts';
 import { heldNodes } from './nodes/held-room.ts';
 import { nodesInUse } from './nodes/retention.ts';
@@ -24,12 +24,7 @@ export async function finish(context: RunContext, emptied?: readonly string[]): 
     empty.filter((name) => !held.includes(name)),
     cordoned,
   );
-  await uncordon(
-    kube,
-    run,
-    cordoned.filter((name) => !staying.includes(name)),
-  );
-  await unshield(kube);
+  await unshield(kube, journal);
   // A client that died between two slots may have left policy bindings.
   await deleteAllBindings(kube);
   await journal.end();

@@ -7,7 +7,7 @@ import { type Collected, collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
 import type { RunContext } from './context.ts';
 import { pause } from './journal/paused.ts';
-import { cordon, uncordon } from './nodes/cordon.ts';
+import { markNodes } from './nodes/apply-marks.ts';
 import { neededNodes } from './nodes/retention.ts';
 import { namespaceOf } from './observe/lookup.ts';
 import { nodeNamed } from './observe/nodes.ts';
@@ -95,10 +95,11 @@ export class Reconciler {
     const isCordoned = (name: string) => nodeNamed(collected.all('Node'), name)?.spec?.unschedulable;
     // The run's cordons must not keep other pods Pending.
     const needed = neededNodes(collected, approval);
-    await uncordon(
+    await markNodes(
       kube,
-      progress.run,
       [...new Set([...needed, ...skippedNodes(repaired, false)])].filter(isCordoned),
+      'open',
+      { journal },
     );
     const [moves] = batches;
     if (moves === undefined) return this.#wait(repaired, needed, startedAt);
@@ -133,10 +134,11 @@ export class Reconciler {
         waits: { for: 'drain', until: new Date(Date.now() + remainingMs).toISOString() },
       });
     // The nodes are cordoned during the wait, or the next Job would start there as well.
-    await cordon(
+    await markNodes(
       kube,
-      journal.progress.run,
       skippedNodes(repaired, true).filter((node) => !needed.includes(node)),
+      'close',
+      { journal },
     );
     await sleep(Math.min(remainingMs, Math.max(POLL_MS, performance.now() - startedAt)));
     this.#waitedMs += performance.now() - startedAt;

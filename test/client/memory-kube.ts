@@ -141,9 +141,11 @@ export class MemoryKube {
     return this.put(object, plural);
   }
 
-  async delete(path: string): Promise<void> {
+  async delete(path: string, options: { preconditions?: ObjectMeta } = {}): Promise<void> {
     const { plural, namespace, name } = this.#route('DELETE', path);
     const object = this.#find(plural, namespace, name);
+    const { resourceVersion = object.metadata?.resourceVersion } = options.preconditions ?? {};
+    if (resourceVersion !== object.metadata?.resourceVersion) throw new ApiError(409, 'Conflict', path);
     if (!object.metadata?.finalizers?.length) return this.remove(object, plural);
     const deletionTimestamp = new Date().toISOString();
     this.put({ ...object, metadata: { deletionTimestamp, ...object.metadata } }, plural);

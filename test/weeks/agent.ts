@@ -82,6 +82,10 @@ export class SimulatedAgent {
       Reflect.set(Kube.prototype, name, (...args: unknown[]) => Reflect.get(store, name).apply(store, args));
   }
 
+  get kubeconfig(): string {
+    return join(this.#folder, 'kubeconfig');
+  }
+
   /** Kills the agent if it runs, and starts another. @param edit may change its configuration */
   restart(edit?: (config: AgentConfig) => void): void {
     this.#kill();
@@ -97,7 +101,7 @@ export class SimulatedAgent {
       return this.#known.view;
     };
     const terminal = { say, out: say, confirm: async () => false, env: {} };
-    const connection = { kubeconfig: join(this.#folder, 'kubeconfig') };
+    const connection = { kubeconfig: this.kubeconfig };
     const agent = new Agent(store.kube, connection, config, terminal, { viewCluster: view, reports: false });
     const end = new AbortController();
     process.once('SIGTERM', () => end.abort());
@@ -116,7 +120,7 @@ export class SimulatedAgent {
       confirm: async () => false,
       env: {},
     };
-    await status.run(['--kubeconfig', join(this.#folder, 'kubeconfig')], terminal);
+    await status.run(['--kubeconfig', this.kubeconfig], terminal);
     return parts.join('');
   }
 

@@ -1,6 +1,9 @@
 /** `npm run suite -- weeks`: the agent through simulated weeks. The last line is `N passed, N failed`. */
 import { readFlags } from '../../client/terminal/flags.ts';
 import type { Check } from './judge.ts';
+import { failEachWrite, playPerson } from './marks/faults.ts';
+import { Site } from './marks/site.ts';
+import { STORIES } from './marks/stories.ts';
 import { playDay } from './ordinary/day.ts';
 import { guidedPolicy } from './ordinary/guide.ts';
 import { playScenario, SCENARIOS } from './scenarios.ts';
@@ -11,6 +14,7 @@ const { values } = readFlags(process.argv.slice(2), {
   seed: { type: 'string', default: '101' },
   seeds: { type: 'string', default: isLong ? '30' : '2' },
   days: { type: 'string', default: '7' },
+  only: { type: 'string' },
   without: { type: 'string' },
   verbose: { type: 'boolean' },
 });
@@ -26,12 +30,27 @@ function tell(isOk: boolean, text: string): void {
   );
 }
 
-for (const scenario of values.without ? [] : SCENARIOS)
-  await playScenario(scenario, log).then(
-    () => tell(true, scenario.name),
-    (error: Error) => tell(false, `${scenario.name}\n${error.stack}`),
+function part<T>(name: string, all: readonly T[]): readonly T[] {
+  return !values.without && (values.only?.split(',').includes(name) ?? true) ? all : [];
+}
+
+function attempt(name: string, play: Promise<unknown>): Promise<void> {
+  return play.then(
+    (count) => tell(true, count === undefined ? name : `${name}: ${count}`),
+    (error: Error) => tell(false, `${name}\n${error.stack}`),
   );
-for (const seed of values.without ? [] : seeds) {
+}
+
+for (const scenario of part('scenarios', SCENARIOS))
+  await attempt(scenario.name, playScenario(scenario, log));
+for (const story of part('stories', STORIES)) await attempt(story.name, Site.play(story, story.play));
+for (const fault of part('kills', ['kill', 'lost answer'] as const))
+  for (const remover of ['karpenter', 'cluster-autoscaler'] as const)
+    await attempt(`a ${fault} at each write, beside ${remover}`, failEachWrite(fault, remover));
+for (const seed of part('people', seeds))
+  for (let each = 10 * seed; each < 10 * seed + 10; each++)
+    await attempt(`a person edits nodes, draw ${each}`, playPerson(each));
+for (const seed of part('weeks', seeds)) {
   const { faults, counts } = await playWeek(seed, Number(values.days), log);
   tell(
     faults.size === 0 && counts.moves > 0,
@@ -44,7 +63,7 @@ const ORDINARY = [
   { autoscaler: 'cluster-autoscaler', hours: 2, seed: seeds[0] },
   { autoscaler: 'cluster-autoscaler', hours: 2, seed: seeds[0] + 1 },
 ] as const;
-for (const peer of values.without ? [] : ORDINARY) {
+for (const peer of part('ordinary', ORDINARY)) {
   const scenario = { nodes: 12, fixed: 3, ...peer };
   const alone = await playDay(scenario, log);
   const both = await playDay({ ...scenario, policy: guidedPolicy(peer.autoscaler) }, log);
@@ -55,7 +74,9 @@ for (const peer of values.without ? [] : ORDINARY) {
   );
 }
 // A check that cannot fail proves nothing.
-for (const check of CHECKS.filter((each) => values.without?.split(',').includes(each) ?? isLong)) {
+for (const check of CHECKS.filter(
+  (each) => values.without?.split(',').includes(each) ?? (isLong && !values.only),
+)) {
   let fault: string | undefined;
   for (const seed of seeds.filter((each) => check !== 'window' || each % 3 === 0)) {
     fault = (await playWeek(seed, Number(values.days), log, check)).faults.get(check);

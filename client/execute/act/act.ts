@@ -127,7 +127,7 @@ export async function evict(kube: Kube, pod: Pod, isDryRun = false): Promise<voi
 
 /** The patch that gives a pod the lowest deletion cost, or restores the cost that it had before the batch. */
 export function deletionCostPatch(
-  { errands: podMoves }: Group,
+  { errands: podMoves }: Pick<Group, 'errands'>,
   pod: Pod,
   isLowest: boolean,
 ): readonly PatchOperation[] {

@@ -113,14 +113,14 @@ function portObstacle({ hostPorts }: ClusterPod, others: readonly ClusterPod[]):
 const parsedPods = new WeakMap<Pod, ClusterPod[]>();
 
 /** The parsed pod, or an empty list for a pod that has ended. */
-function podsOf(pod: Pod): ClusterPod[] {
+export function podsOf(pod: Pod): ClusterPod[] {
   const known =
     parsedPods.get(pod) ?? [readPod(forReader('Pod', pod), new Warnings())].filter((read) => !!read);
   parsedPods.set(pod, known);
   return known;
 }
 
-function nodeOf(node: Node): ClusterNode {
+export function nodeOf(node: Node): ClusterNode {
   return readNode(forReader('Node', node), new Warnings());
 }
 

@@ -65,7 +65,7 @@ export interface Progress {
   /** Whether the run is being rolled back. */
   readonly isBack?: boolean;
   readonly isCommitted?: boolean;
-  /** The nodes that the run has left cordoned or handed over. They may already have lost the run's annotation. */
+  /** The nodes that the run has handed over, or that a person has uncordoned. They may have lost the run's annotation, and are not cordoned again. */
   readonly unmarked?: readonly string[];
   /** The name of the `CommandLog` that records which node removal commands have run. */
   readonly claims?: string | undefined;

@@ -5,29 +5,15 @@
  * - `unneeded`: still waiting, with Cluster Autoscaler's soft taint in place of the cordon
  * - `closing`: waiting for its Jobs to end
  * - `outstayed`: reopened because nothing removed it, and kept in plans
+ * - `uncordoned`: reopened by a person, and kept in the agent's plans
  * - a time: just reopened for Pending pods
  */
 import type { Node } from 'kubernetes-types/core/v1';
 import { LEAVING_TAINTS, UNTIL } from '../../../src/kubernetes/pins/annotations.ts';
-import type { PatchOperation } from '../../cluster/kube.ts';
-import { annotationPath } from '../act/annotate.ts';
 import { EMPTIED } from '../names.ts';
 
-const LABEL_PATH = `/metadata/labels/${EMPTIED.replace('/', '~1')}`;
-
-/** The patch that sets a node's label, and the time at which that state ends. */
-export function labelPatch({ metadata }: Node, value: string | undefined, until?: number): PatchOperation[] {
-  const { labels, annotations } = metadata ?? {};
-  const patch: PatchOperation[] = [];
-  if (value === undefined) patch.push({ op: 'remove', path: LABEL_PATH });
-  else if (labels) patch.push({ op: 'add', path: LABEL_PATH, value });
-  else patch.push({ op: 'add', path: '/metadata/labels', value: { [EMPTIED]: value } });
-  const time = until === undefined ? undefined : new Date(until).toISOString();
-  if (time && annotations) patch.push({ op: 'add', path: annotationPath(UNTIL), value: time });
-  else if (time) patch.push({ op: 'add', path: '/metadata/annotations', value: { [UNTIL]: time } });
-  else if (annotations?.[UNTIL]) patch.push({ op: 'remove', path: annotationPath(UNTIL) });
-  return patch;
-}
+/** The scheduler retries a pod within 10 seconds. A pod that is still Pending after this needs another node. */
+const RETRY_MS = 15_000;
 
 export function stateOf({ metadata }: Node): string | undefined {
   return metadata?.labels?.[EMPTIED];
@@ -65,6 +51,16 @@ export function isClosing(node: Node): boolean {
 
 export function hasOutstayed(node: Node, now = Date.now()): boolean {
   return stateOf(node) === 'outstayed' && !isOverdue(node, now);
+}
+
+export function isJustReopened(node: Node, now: number): boolean {
+  return now - Number(stateOf(node)) < RETRY_MS;
+}
+
+/** Whether a person has recently uncordoned the node. Its label may not say so yet. */
+export function wasUncordoned(node: Node, now: number): boolean {
+  const isLabelled = ['true', 'closing', 'uncordoned'].includes(stateOf(node) ?? '');
+  return isLabelled && !node.spec?.unschedulable && !isOverdue(node, now);
 }
 
 export function isOurCordon(node: Node): boolean {

@@ -1,17 +1,14 @@
 /** Gives a run's emptied nodes to whatever removes them. */
+import { throwUnlessDenied } from '../../cluster/api-error.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
 import { EMPTIED, SHIELDED } from '../names.ts';
 import { approvalOf, movesOf } from '../plan/approval.ts';
 import { nodeEvents, recordEvents } from '../status/events.ts';
-import { cordonedBy, uncordon } from './cordon.ts';
-import { labelledNodes, markEmptied } from './emptied.ts';
-import { isClosing, isEmptied, isTerminating } from './emptied-label.ts';
+import { markNode, markNodes } from './apply-marks.ts';
+import { cordonedBy } from './cordon.ts';
+import { isEmptied, isTerminating } from './emptied-label.ts';
 import { removeNodes } from './remove-nodes.ts';
-import { liftShields } from './shield.ts';
-
-/** Covers Cluster Autoscaler's `scale-down-unneeded-time` and two delays after a scale-up. */
-const REMOVAL_TIMEOUT_MS = 30 * 60_000;
 
 /**
  * Takes the run's annotations off empty nodes. They stay cordoned, with a label by which they can be reopened.
@@ -23,30 +20,21 @@ export async function leaveCordoned(
   names: readonly string[],
   cordoned: readonly string[],
 ): Promise<string[]> {
-  const { run, unmarked = [], claims = '' } = journal.progress;
+  const { unmarked = [] } = journal.progress;
   const staying = cordoned.filter((name) => names.includes(name));
   // Once the nodes lose their annotation, only the journal tells a rollback which cordons were ours.
   if (staying.some((name) => !unmarked.includes(name)))
     await journal.write({ unmarked: [...new Set([...unmarked, ...staying])] });
-  const { byAgent, required = [] } = approvalOf(journal.runSpec);
-  const { emptied: remover, removalTimeout = REMOVAL_TIMEOUT_MS } = journal.runSpec.terms ?? {};
-  const hasAutoscaler = remover === 'cluster-autoscaler' || remover === 'karpenter';
-  // The agent cordons a node with Jobs before the run that empties it.
-  const closed = (await labelledNodes(kube))
-    .filter(isClosing)
-    .flatMap(({ metadata: { name = '' } = {} }) => (names.includes(name) ? name : []));
-  // Nodes that a removal command has seen may be shutting down, and those named by `--drain` must stay closed.
-  const reopenable = (byAgent || hasAutoscaler) && claims === '' ? [...staying, ...closed] : [];
-  const unlabelled = await markEmptied(
-    kube,
-    reopenable.filter((name) => !required.includes(name)),
-    hasAutoscaler ? kube.now + removalTimeout : undefined,
-  );
+  const unlabelled: string[] = [];
+  for (const name of names)
+    if (await markNode(kube, name, 'handOver', { journal }).then(() => false, throwUnlessDenied))
+      unlabelled.push(name);
   if (unlabelled.length > 0)
     say(
       `Warning: admission refuses the label ${EMPTIED}, so these stay cordoned even for Pending pods: ${unlabelled.join(', ')}`,
     );
-  await uncordon(kube, run, staying, 'stay');
+  for (const intent of ['detach', 'unshield'] as const)
+    await markNodes(kube, unlabelled, intent, { journal });
   return staying;
 }
 
@@ -77,10 +65,6 @@ export async function handOverEmptied(context: RunContext): Promise<boolean> {
   );
   if (given.length + left.length === 0) return false;
   await leaveCordoned(context, [...given, ...left], await cordonedBy(kube, run));
-  await liftShields(
-    kube,
-    nodes.filter(({ metadata }) => left.includes(metadata?.name ?? '')),
-  );
   await recordEvents(context, nodeEvents(given, 'GivenBack', 'removing this empty node'));
   if (given.length > 0) say(`Removed: ${given.join(', ')}`);
   return true;

@@ -16,7 +16,8 @@ import { ownersOf } from '../observe/lookup.ts';
 import { controllerOf, isLive, nameOf, podPath, uidOf } from '../observe/pods.ts';
 import { type Approval, approvalOf } from '../plan/approval.ts';
 import type { RunRoom } from '../plan/room.ts';
-import { taintInsteadOfCordon, uncordon } from './cordon.ts';
+import { markNode } from './apply-marks.ts';
+import { uncordon } from './cordon.ts';
 
 /** After this long, any new pod that finds no other node may take the room. */
 const HOLD_MS = 900_000;
@@ -107,7 +108,10 @@ async function handOver(
   for (const node of held) {
     const isTainted =
       reserved.has(node) &&
-      !(await taintInsteadOfCordon(kube, run, node, taintValue(node)).catch(throwUnlessDenied));
+      !(await markNode(kube, node, 'holdRoom', { run, room: taintValue(node) }).then(
+        () => false,
+        throwUnlessDenied,
+      ));
     if (!isTainted) await uncordon(kube, run, [node]);
   }
 }

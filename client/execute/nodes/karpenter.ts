@@ -10,7 +10,7 @@ import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { Failure } from '../../terminal/failure.ts';
-import { shieldAnnotations } from './shield.ts';
+import { shieldAnnotations } from './shield-annotations.ts';
 
 export const NODE_CLAIMS = '/apis/karpenter.sh/v1/nodeclaims';
 export const INSTANCE_TYPE = 'node.kubernetes.io/instance-type';

@@ -6,16 +6,17 @@ import { collect } from '../../cluster/collect.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { read } from '../../cluster/source.ts';
 import type { RunContext } from '../context.ts';
+import { surroundingsIn } from '../guard/domain-fit.ts';
 import type { Journal } from '../journal/journal.ts';
 import { pause } from '../journal/paused.ts';
 import { getNode, nodeNamed } from '../observe/nodes.ts';
 import { isInGracePeriod, podsOn } from '../observe/pods.ts';
 import { approvalOf, type RunSlot } from '../plan/approval.ts';
+import { markNode } from './apply-marks.ts';
 import { commandLogOf, runForNode } from './command.ts';
-import { cordon, uncordon } from './cordon.ts';
-import { unmarkEmptied } from './emptied.ts';
 import { hasOutstayed, isUnneeded } from './emptied-label.ts';
 import { claimName, NODE_CLAIMS } from './karpenter.ts';
+import { isProtected, marksOf } from './marks.ts';
 import { findOpened } from './open-nodes.ts';
 import { awaitBudgets } from './pool-budgets.ts';
 import { isKarpenterNode } from './removers.ts';
@@ -28,6 +29,8 @@ import {
 } from './retention.ts';
 
 type Context = Pick<RunContext, 'kube' | 'journal' | 'lease' | 'say'>;
+
+const DELETION_TRIES = 8;
 
 export interface Removal {
   /** Nodes whose removal has begun. */
@@ -71,7 +74,7 @@ export async function removeNodes(context: Context, names: readonly string[]): P
   const close = async (node: Node): Promise<string | undefined> =>
     emptied === 'cluster-autoscaler' && isUnneeded(node) && !required.includes(node.metadata?.name ?? '')
       ? undefined
-      : cordonAndRecheck(context, node.metadata?.name ?? '');
+      : cordonAndRecheck(context, node.metadata?.name ?? '', retained.has(node.metadata?.name ?? ''));
   for (const node of names.flatMap((name) => nodeNamed(remaining, name) ?? [])) {
     lease.assert();
     const { name = '' } = node.metadata ?? {};
@@ -83,7 +86,7 @@ export async function removeNodes(context: Context, names: readonly string[]): P
       // A node drained for maintenance stays cordoned, even if it can never be removed.
       (required.includes(name) ? undefined : retained.get(name)) ??
       poolMinimumReason(node, remaining, pools) ??
-      need(pendingPodsReason(starved, node, pods) ?? (await close(node))) ??
+      need(pendingPodsReason(starved, node, pods, surroundingsIn(collected)) ?? (await close(node))) ??
       (isLeftCordoned ? undefined : await remove(context, node, emptied));
     if (why !== undefined) removal.kept.set(name, why);
     else {
@@ -122,11 +125,7 @@ export async function removeUnused(context: Context, command: string | undefined
     if (requested === undefined) continue;
     const node = await findOpened(context, planned);
     const name = node?.metadata?.name ?? (requested || planned.name);
-    if (
-      node &&
-      (occupiedReason(journal, await podsOn(kube, name)) ?? (await cordonAndRecheck(context, name)))
-    )
-      continue;
+    if (node && (await isWanted(context, node))) continue;
     if (journal.runSpec.terms?.open === 'karpenter')
       await kube
         .delete(`${NODE_CLAIMS}/${claimName(journal.progress.run, planned.name)}`)
@@ -137,7 +136,7 @@ export async function removeUnused(context: Context, command: string | undefined
       continue;
     }
     say(`Removed the unused new node ${name}`);
-    await uncordon(kube, journal.progress.run, [name], 'stay');
+    await markNode(kube, name, 'detach', { journal });
     await forgetOpenedNode(journal, planned.name, name);
   }
   if (left.length > 0) say(`Unused nodes that this run requested, for you to remove: ${left.join(', ')}`);
@@ -158,12 +157,51 @@ function forgetOpenedNode(journal: Journal, planned: string, real: string): Prom
   );
 }
 
+/** Whether pods use a node that the run has opened, or a person protects it. Cordons it otherwise. */
+async function isWanted(context: Context, node: Node): Promise<boolean> {
+  const { kube, journal } = context;
+  const { name = '' } = node.metadata ?? {};
+  if (occupiedReason(journal, await podsOn(kube, name)) !== undefined) return true;
+  // An annotation under the shield with which the node has joined comes from its pool's template.
+  const isShielded = marksOf(node).shieldedBy !== undefined;
+  if (isShielded) await markNode(kube, name, 'close', { run: journal.progress.run });
+  return (await cordonAndRecheck(context, name, isShielded)) !== undefined;
+}
+
 /** Cordons the node and reads it again. @returns why it must stay */
-async function cordonAndRecheck({ kube, journal }: Context, name: string): Promise<string | undefined> {
-  await cordon(kube, journal.progress.run, [name]);
+async function cordonAndRecheck(
+  { kube, journal }: Context,
+  name: string,
+  mayBeProtected: boolean,
+): Promise<string | undefined> {
+  await markNode(kube, name, 'close', { journal });
   const node = await getNode(kube, name);
-  if (node !== undefined && !node.spec?.unschedulable) return 'it was uncordoned';
-  return occupiedReason(journal, await podsOn(kube, name));
+  return (
+    (node && markedToStay(node, journal, mayBeProtected)) ?? occupiedReason(journal, await podsOn(kube, name))
+  );
+}
+
+function markedToStay(node: Node, journal: Journal, mayBeProtected = false): string | undefined {
+  if (!mayBeProtected && isProtected(node, journal)) return 'it must be kept (annotation)';
+  return node.spec?.unschedulable ? undefined : 'it was uncordoned';
+}
+
+/** The deletion tests the node's version, so a person's mark counts up to the last moment. @returns why it stays */
+async function deleteNode(
+  { kube, journal }: Context,
+  name: string,
+  uid: string,
+): Promise<string | undefined> {
+  for (let tries = 0; tries < DELETION_TRIES; tries++) {
+    const node = await getNode(kube, name);
+    if (node?.metadata?.uid !== uid) return undefined;
+    const why = markedToStay(node, journal);
+    if (why !== undefined) return why;
+    const preconditions = { uid, resourceVersion: node.metadata.resourceVersion };
+    const deletion = kube.delete(objectPath('Node', '', name), { preconditions });
+    if (await deletion.then(() => true, throwUnless(404, 409))) return undefined;
+  }
+  return 'it keeps changing';
 }
 
 /** Deletes a Karpenter node, or runs the user's removal command. @returns why the node stays, if it does */
@@ -175,11 +213,9 @@ async function remove(
   const { kube, journal, lease } = context;
   const { name = '', uid = '' } = node.metadata ?? {};
   if (typeof remover !== 'object') {
-    if (!isKarpenterNode(node)) return 'Karpenter does not manage it';
-    await kube.delete(objectPath('Node', '', name), { preconditions: { uid } }).catch(throwUnless(404));
-    return undefined;
+    return isKarpenterNode(node) ? deleteNode(context, name, uid) : 'Karpenter does not manage it';
   }
-  await unmarkEmptied(kube, node);
+  await markNode(kube, name, 'shutDown');
   // Karpenter waits for terminating pods by itself; a command may not.
   for (; (await podsOn(kube, name)).some((pod) => isInGracePeriod(pod, kube.now)); await sleep(1000))
     lease.assert();

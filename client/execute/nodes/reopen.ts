@@ -5,12 +5,14 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll } from '../../cluster/resources.ts';
+import { readSurroundings } from '../guard/domain-fit.ts';
 import type { Journal } from '../journal/journal.ts';
 import { controllerOf } from '../observe/pods.ts';
 import { approvalOf } from '../plan/approval.ts';
 import { stopsFirst } from '../plan/group.ts';
-import { uncordon } from './cordon.ts';
+import { markNode } from './apply-marks.ts';
 import { starvedPods } from './emptied.ts';
+import { managesCordon } from './emptied-label.ts';
 import { isHeld } from './held-room.ts';
 import { pendingPodsReason } from './retention.ts';
 import { unshieldDrifted } from './shield.ts';
@@ -36,22 +38,23 @@ export async function reopenNeededNodes(
   const reopened = nodes.filter(
     ({ metadata, spec }) => !spec?.unschedulable && Object.hasOwn(journal.reopened, metadata?.name ?? ''),
   );
-  const cordoned = nodes.filter(
-    ({ metadata, spec }) =>
-      spec?.unschedulable &&
-      metadata?.annotations?.[CORDONED] === run &&
-      !isHeld(approval, metadata.name ?? '', kube.now),
-  );
+  const cordoned = nodes
+    .filter(managesCordon)
+    .filter(
+      ({ metadata }) =>
+        metadata?.annotations?.[CORDONED] === run && !isHeld(approval, metadata.name ?? '', kube.now),
+    );
   if (cordoned.length === 0) return;
   const pods = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
+  const around = await readSurroundings(kube, starved);
   for (const node of [...reopened, ...cordoned]) {
     const { name = '' } = node.metadata ?? {};
     // The successor of a pod that the run has evicted must not bring it back to the same node.
     const evicted = [...starved].filter((pod) => isEvictedFrom(journal, name, pod) && starved.delete(pod));
-    const why = pendingPodsReason(starved, node, pods.get(name) ?? []);
+    const why = pendingPodsReason(starved, node, pods.get(name) ?? [], around);
     for (const pod of evicted) starved.add(pod);
     if (why === undefined || reopened.includes(node)) continue;
-    await uncordon(kube, run, [name]);
+    if (!(await markNode(kube, name, 'open', { journal }))) continue;
     await journal.noteReopened(name, why);
     say(`Uncordoned ${name}: ${why}`);
   }
@@ -77,7 +80,8 @@ export async function whileReopening(
     for (let i = 1; await sleep(INTERVAL_MS, true, { signal: stop.signal }).catch(() => false); i++) {
       // The work reports outages and a lost lease itself.
       await reopenNeededNodes(kube, journal, say).catch(() => undefined);
-      const drifted = i % DRIFT_INTERVALS === 0 ? await unshieldDrifted(kube).catch(() => []) : [];
+      const groups = journal.progress.stage && journal.underWay?.groups;
+      const drifted = i % DRIFT_INTERVALS === 0 ? await unshieldDrifted(kube, groups).catch(() => []) : [];
       if (drifted.length > 0) say(`Karpenter may replace the drifted nodes ${drifted.join(', ')}`);
     }
   })();

@@ -8,6 +8,7 @@ import type { Options } from '../../../src/model/options.ts';
 import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll } from '../../cluster/resources.ts';
+import { fitsDomains, type Surroundings, surroundingsIn } from '../guard/domain-fit.ts';
 import { obstacleFor } from '../guard/node-fit.ts';
 import type { Journal } from '../journal/journal.ts';
 import { nodeNamed } from '../observe/nodes.ts';
@@ -61,13 +62,22 @@ export function isStarved(pod: Pod, since: number): boolean {
 /**
  * Names a Pending pod that would fit on the node if it were uncordoned. Removes all such pods from `starved`.
  */
-export function pendingPodsReason(starved: Set<Pod>, node: Node, pods: readonly Pod[]): string | undefined {
+export function pendingPodsReason(
+  starved: Set<Pod>,
+  node: Node,
+  pods: readonly Pod[],
+  around?: Surroundings,
+): string | undefined {
   if (node.metadata?.deletionTimestamp) return undefined;
   const taints = node.spec?.taints?.filter(({ key }) => key !== 'node.kubernetes.io/unschedulable') ?? [];
   const uncordoned = { ...node, spec: { ...node.spec, unschedulable: false, taints } };
   const placed: Pod[] = [];
   for (const pod of starved)
-    if (obstacleFor(pod, uncordoned, [...pods, ...placed]) === undefined) placed.push(pod);
+    if (
+      obstacleFor(pod, uncordoned, [...pods, ...placed]) === undefined &&
+      (!around || fitsDomains(pod, node, around))
+    )
+      placed.push(pod);
   for (const pod of placed) starved.delete(pod);
   return placed.length > 0 ? `the pending pod ${nameOf(placed[0])} needs it` : undefined;
 }
@@ -94,6 +104,8 @@ export function neededNodes(collected: Collected, { drain, at = 0 }: Approval): 
   return drain
     .flatMap((name) => nodeNamed(collected.all('Node'), name) ?? [])
     .sort((a, b) => Number(a.spec?.unschedulable ?? false) - Number(b.spec?.unschedulable ?? false))
-    .filter((node) => pendingPodsReason(starved, node, pods.get(node.metadata?.name) ?? []))
+    .filter((node) =>
+      pendingPodsReason(starved, node, pods.get(node.metadata?.name) ?? [], surroundingsIn(collected)),
+    )
     .map(({ metadata }) => metadata?.name ?? '');
 }

@@ -2,15 +2,14 @@
 
 import type { Node, NodeStatus } from 'kubernetes-types/core/v1';
 import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
-import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import { throwUnless, throwUnlessDenied, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { listAll, objectPath } from '../../cluster/resources.ts';
-import { annotate, setAnnotation } from '../act/annotate.ts';
-import { SHIELDED } from '../names.ts';
+import { listAll } from '../../cluster/resources.ts';
 import { getNode } from '../observe/nodes.ts';
-import { SCALE_DOWN_BLOCKERS } from './cordon.ts';
+import { type Group, podMovesOf, stopsFirst } from '../plan/group.ts';
+import { markNode, markNodes } from './apply-marks.ts';
 import { awaitsRemoval } from './emptied-label.ts';
+import { type Facts, marksOf, mutesAutoscalers } from './marks.ts';
 import { isKarpenterNode } from './removers.ts';
 import { endSteering } from './steering-taint.ts';
 
@@ -29,60 +28,65 @@ export function poolsOf(names: ReadonlySet<string>, nodes: readonly Node[]): Nod
   );
 }
 
-/** The annotations of a shielded node. The marker records their earlier values. */
-export function shieldAnnotations(
-  run: string,
-  current: Readonly<Record<string, string>> = {},
-): Record<string, string> {
-  const before = Object.fromEntries(
-    SCALE_DOWN_BLOCKERS.map((annotation) => [annotation, current[annotation]]),
-  );
-  return {
-    ...Object.fromEntries(SCALE_DOWN_BLOCKERS.map((annotation) => [annotation, 'true'])),
-    [SHIELDED]: current[SHIELDED] ?? JSON.stringify({ run, before }),
-  };
-}
-
 /** Keeps autoscalers from consolidating the run's nodes. Karpenter stays free to replace drifted ones. */
 export async function shield(kube: Kube, run: string, nodes: readonly Node[]): Promise<void> {
   const drifted = nodes.some(isKarpenterNode) ? await nodesWithClaimCondition(kube, 'Drifted') : new Set();
-  await Promise.all(
-    nodes.map(async ({ metadata }) => {
-      if (drifted.has(metadata?.name)) return;
-      const annotations = metadata?.annotations ?? {};
-      if (SCALE_DOWN_BLOCKERS.every((annotation) => annotations[annotation] === 'true')) return;
-      const patch = [
-        ...annotate(metadata, SHIELDED, shieldAnnotations(run, annotations)[SHIELDED]),
-        ...SCALE_DOWN_BLOCKERS.flatMap((annotation) => setAnnotation(annotation, 'true')),
-      ];
-      // If the node has changed, the next batch tries again. One that its provider manages may take no annotation.
-      await kube
-        .patch(objectPath('Node', '', metadata?.name ?? ''), patch)
-        .catch(throwUnlessOutdated)
-        .catch(throwUnlessDenied);
-    }),
+  await shieldEvenIfDrifted(
+    kube,
+    run,
+    nodes.filter(({ metadata }) => !drifted.has(metadata?.name)),
   );
 }
 
-/** Removes every shield and steering taint: there is only one run at a time. */
-export async function unshield(kube: Kube): Promise<void> {
+/** For nodes whose pods get the lowest deletion cost. Karpenter takes a node with only such pods for empty. */
+export async function shieldEvenIfDrifted(
+  kube: Kube,
+  run: string,
+  nodes: readonly (Node | string)[],
+): Promise<void> {
+  // If a node keeps changing, the next batch tries again. One that its provider manages may take no annotation.
+  await Promise.all(
+    nodes.map((node) =>
+      markNode(kube, node, 'shield', { run }).catch(throwUnlessOutdated).catch(throwUnlessDenied),
+    ),
+  );
+}
+
+/** The nodes on which a batch gives originals the lowest deletion cost. */
+export function surgeSources(groups: readonly Group[]): Set<string> {
+  return new Set(
+    groups.flatMap((group) => (stopsFirst(group.way) ? [] : podMovesOf(group).map(({ from }) => from))),
+  );
+}
+
+/** Removes the run's cordons, and every shield and steering taint: there is only one run at a time. */
+export async function unshield(kube: Kube, journal?: Facts['journal']): Promise<void> {
   const nodes = await listAll(kube, 'Node');
   await endSteering(kube, nodes);
-  await liftShields(kube, nodes);
+  await markNodes(kube, nodes, 'end', { journal });
 }
 
-/** Lets Karpenter replace the nodes that have drifted since they were shielded. @returns their names */
-export async function unshieldDrifted(kube: Kube): Promise<string[]> {
-  const nodes = await Promise.all(
-    [...(await nodesWithClaimCondition(kube, 'Drifted'))].map((name) => getNode(kube, name)),
+/** The nodes that a run keeps from their autoscaler. */
+export async function shieldedNodes(kube: Kube): Promise<string[]> {
+  return (await listAll(kube, 'Node')).flatMap(
+    (node) => (mutesAutoscalers(marksOf(node)) && node.metadata?.name) || [],
   );
-  // The run removes the nodes that it has cordoned.
-  const shielded = nodes.flatMap((node) => {
-    const annotations = node?.metadata?.annotations ?? {};
-    return node && SHIELDED in annotations && !(CORDONED in annotations) ? [node] : [];
-  });
-  await liftShields(kube, shielded);
-  return shielded.map(({ metadata }) => metadata?.name ?? '');
+}
+
+/**
+ * Lets Karpenter replace the nodes that have drifted since they were shielded.
+ * @param groups the batch in progress
+ * @returns their names
+ */
+export async function unshieldDrifted(kube: Kube, groups: readonly Group[] = []): Promise<string[]> {
+  const lifted: string[] = [];
+  for (const name of (await nodesWithClaimCondition(kube, 'Drifted')).difference(surgeSources(groups))) {
+    const node = await getNode(kube, name);
+    // The run removes the nodes that it has cordoned.
+    if (node && marksOf(node).cordonedBy === undefined && (await markNode(kube, node, 'unshield')))
+      lifted.push(name);
+  }
+  return lifted;
 }
 
 /** The nodes whose NodeClaim has a condition. */
@@ -96,17 +100,5 @@ export async function nodesWithClaimCondition(kube: Kube, condition: string): Pr
         ? nodeName
         : [],
     ),
-  );
-}
-
-export async function liftShields(kube: Kube, nodes: readonly Node[]): Promise<void> {
-  await Promise.all(
-    nodes.map(async ({ metadata }) => {
-      const marker = metadata?.annotations?.[SHIELDED];
-      if (marker === undefined) return;
-      const { before } = JSON.parse(marker) as { before: Record<string, string | undefined> };
-      const patch = [SHIELDED, ...SCALE_DOWN_BLOCKERS].flatMap((name) => setAnnotation(name, before[name]));
-      await kube.patch(objectPath('Node', '', metadata?.name ?? ''), patch).catch(throwUnless(404));
-    }),
   );
 }

@@ -79,6 +79,18 @@ export function lastingReason(pod: Pod, failingMs: number): string | undefined {
   return failingMs < KUBELET_RETRIES_MS ? waitingReason(pod, FATAL_REASONS) : fatalReason(pod);
 }
 
+/** Whether the pod has started, so that an eviction would lose its progress, such as the replay of a log. */
+export function isRunning(pod: Pod): boolean {
+  const { phase, initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
+  if (isReady(pod)) return true;
+  const hasStarted =
+    phase === 'Running' || (phase === 'Pending' && initContainerStatuses.some(({ state }) => state?.running));
+  const isCrashing = containerStatuses.some(
+    ({ state, restartCount }) => state?.terminated && restartCount >= RESTARTS,
+  );
+  return hasStarted && !isCrashing && fatalReason(pod) === undefined;
+}
+
 /** The time since the kubelet took the pod on. */
 export function runningMs({ status }: Pod, now: number): number {
   return now - Date.parse(status?.startTime ?? '');

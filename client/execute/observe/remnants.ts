@@ -4,12 +4,13 @@ import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
+import { restoreCosts } from '../act/restore-costs.ts';
+import { hasLowestCost } from '../decide/adopt/steps.ts';
 import { surgeOf, surgePatch } from '../decide/scale/surge-mark.ts';
 import { SHIELDED } from '../names.ts';
-import { uncordon } from '../nodes/cordon.ts';
-import { unshield } from '../nodes/shield.ts';
-import { isSteering } from '../nodes/steering-taint.ts';
-import { isLive, isSpareCopy, nameOf, podPath, uidOf } from './pods.ts';
+import { markNodes } from '../nodes/apply-marks.ts';
+import { endSteering, isSteering } from '../nodes/steering-taint.ts';
+import { isLive, isSpareCopy, nameOf, podPath, podsOn, uidOf } from './pods.ts';
 
 /** The leftovers of a run whose journal was deleted, found by their annotations. */
 export interface Remnants {
@@ -50,8 +51,16 @@ export async function removeRemnants(kube: Kube, { deployments, nodes, pods }: R
     const none = { run: '', epoch: 0, extra: 0 };
     await kube.patch(objectPath('Deployment', namespace, name), surgePatch(deployment, none));
   }
-  for (const { metadata } of nodes)
-    await uncordon(kube, metadata?.annotations?.[CORDONED] ?? '', [metadata?.name ?? '']);
-  await unshield(kube);
+  await unmarkNodes(kube, nodes);
   for (const pod of pods) await kube.delete(podPath(pod), { preconditions: { uid: uidOf(pod) } });
+}
+
+/** Takes the marks of a run without a journal off its nodes and their pods. */
+export async function unmarkNodes(kube: Kube, nodes: readonly Node[]): Promise<void> {
+  await endSteering(kube, nodes);
+  for (const node of nodes) {
+    const { name = '', annotations = {} } = node.metadata ?? {};
+    await restoreCosts(kube, (await podsOn(kube, name)).filter(isLive).filter(hasLowestCost));
+    await markNodes(kube, [node], 'end', { run: annotations[CORDONED] });
+  }
 }

@@ -123,7 +123,8 @@ export class Watcher {
     if (healthy.has(pod.spec?.nodeName) && (isExempt || isAvailable(pod, minReadySeconds, kube.now)))
       return pod;
     const conditions = pod.status?.conditions?.filter(({ type }) => type !== 'Ready') ?? [];
-    return { ...pod, status: { ...pod.status, conditions } };
+    const isLost = pod.status?.phase === 'Running' && !healthy.has(pod.spec?.nodeName);
+    return { ...pod, status: { ...pod.status, conditions, ...(isLost && { phase: 'Unknown' }) } };
   }
 
   /** Resolves at the next change, or after the timeout. */

@@ -1,8 +1,10 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { counted } from '../../../src/model/values/counted.ts';
+import { someOf } from '../../../src/planning/report/wording.ts';
 import { durationText } from '../../between/duration-text.ts';
 import type { Stage } from '../decide/step.ts';
 import type { Journal, Progress } from '../journal/journal.ts';
+import { SHIELD_IDLE_MS } from '../nodes/marks.ts';
 import { type WorkloadStatus, workloadStatuses } from './workloads.ts';
 
 /** The status of a run, as `kubectl restow status -o json` prints it. */
@@ -59,6 +61,10 @@ export function headline(report: Report): string {
   if (waits?.for === 'nodes') return `Slot ${slot + 1} of ${slots}: waiting for new nodes`;
   if (waits?.for === 'commit') return 'All slots are done: waiting for kubectl restow commit or rollback';
   return slot < slots ? `Slot ${slot + 1} of ${slots}: starting` : 'All slots are done';
+}
+
+export function shieldText(nodes: readonly string[]): string {
+  return `Shielded from autoscalers: ${someOf(nodes)}. A sweeper lifts that after ${SHIELD_IDLE_MS / 60_000} minutes without a client, except on emptied nodes`;
 }
 
 export function workloadLine({ workload, moves, ready, gone }: WorkloadStatus): string {

@@ -1,10 +1,12 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { closeNodes } from '../../../client/agent/jobs.ts';
 import type { RunPolicy } from '../../../client/between/run-policy.ts';
 import { collect } from '../../../client/cluster/collect.ts';
 import { read } from '../../../client/cluster/source.ts';
 import type { RunContext } from '../../../client/execute/context.ts';
 import { endRun, savingSoFar } from '../../../client/execute/end-run.ts';
+import { finish } from '../../../client/execute/finish.ts';
 import { Journal, type RunSpec } from '../../../client/execute/journal/journal.ts';
 import { cordon, reopen } from '../../../client/execute/nodes/cordon.ts';
 import { closeNode, reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
@@ -211,6 +213,13 @@ describe('after the first of two slots', () => {
     expect(states(store)).toEqual(['cordoned true', 'open']);
   });
 
+  test('an empty node stays with the run while a later move involves it', async () => {
+    const { store, context } = await halfway(AUTOSCALER, ...NODES.slice(0, 2));
+    await cordon(store.kube, 'run', ['b']);
+    expect(await handOverEmptied(context)).toBe(false);
+    expect(states(store)).toEqual(['cordoned true', 'cordoned']);
+  });
+
   test('a node that outstays its time during the run is not cordoned again', async () => {
     const { store, context } = await halfway(AUTOSCALER, ...NODES.slice(0, 2));
     await statesAfter(31, store);
@@ -301,3 +310,56 @@ test.each([
     expect(budgets.excesses(['b'], 'Underutilized').size).toBe(expected);
   },
 );
+
+describe('the last look before a deletion', () => {
+  const managed = {
+    ...node('a'),
+    metadata: { name: 'a', uid: 'a', finalizers: ['karpenter.sh/termination'] },
+  };
+  const annotations = { 'karpenter.sh/do-not-disrupt': 'true' };
+
+  test.each([
+    ['PATCH', pod('late', 'a'), 'shop/late is running on it'],
+    ['PATCH', { ...managed, metadata: { ...managed.metadata, annotations } }, 'it must be kept (annotation)'],
+    [
+      'DELETE',
+      { ...managed, metadata: { ...managed.metadata, annotations } },
+      'it must be kept (annotation)',
+    ],
+  ])('sees a change just before the %s of the node', async (moment, change, reason) => {
+    const store = new MemoryKube(managed);
+    store.intercept = (method, path) => {
+      if (method !== moment || !path.endsWith('/nodes/a')) return;
+      store.intercept = quiet;
+      store.put(change);
+    };
+    expect((await ended(store, runSpec({ emptied: 'karpenter' }, ['a']))).said).toContain(
+      `a stays: ${reason}`,
+    );
+    expect(store.all('nodes')[0].metadata?.deletionTimestamp).toBeUndefined();
+  });
+});
+
+test('a node that a removal command may be shutting down is never reopened', async () => {
+  const store = new MemoryKube(node('a'));
+  const progress = { run: 'run', epoch: 1, slot: 0, claims: 'log' };
+  const journal = await Journal.begin(store.kube, runSpec({ emptied: AUTOSCALER }, ['a']), progress);
+  await cordon(store.kube, 'run', ['a']);
+  await finish({ kube: store.kube, journal, say: quiet } as unknown as RunContext);
+  expect(await statesAfter(60, store)).toEqual(['cordoned']);
+});
+
+test("nodes are closed for their Jobs only within their NodePool's budget", async () => {
+  const labels = { 'karpenter.sh/nodepool': 'main', 'karpenter.sh/initialized': 'true' };
+  const pool = {
+    kind: 'NodePool',
+    metadata: { name: 'main' },
+    spec: { disruption: { budgets: [{ nodes: '1' }] } },
+  };
+  const store = new MemoryKube(pool, ...[...'ab'].map((name) => node(name, {}, { labels })));
+  const state = read(await collect(store.kube), {}, 'the cluster');
+  const request = { snapshot: state.snapshot, options: { budgets: { nodesPerSlot: 2 } } };
+  const budgets = await PoolBudgets.read(store.kube, store.all('nodes'));
+  await closeNodes(store.kube, [...'ab'], state, request, { budgets, until: Date.now() + MINUTE });
+  expect(states(store)).toEqual(['cordoned closing', 'open']);
+});

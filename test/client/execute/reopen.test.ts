@@ -3,15 +3,17 @@ import { expect, test } from 'vitest';
 import type { Journal } from '../../../client/execute/journal/journal.ts';
 import { reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
 import { reopenNeededNodes } from '../../../client/execute/nodes/reopen.ts';
-import { controller, node, pod } from '../../kubernetes/objects.ts';
+import { claimed, controller, node, pod } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 const LABEL = 'restow.dev/emptied';
 const conditions = [
   { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: 'Insufficient cpu' },
 ];
-const pending = (name: string, owner = 'set') =>
+const pending = (name: string, owner = 'set', spec = {}) =>
   pod(name, undefined, {
+    spec,
+    labels: { app: 'web' },
     metadata: {
       creationTimestamp: '2026-01-01T00:00:00Z',
       ...controller('apps/v1', 'StatefulSet', owner, owner),
@@ -82,4 +84,43 @@ test.each([
   };
   await reopenNeededNodes(store.kube, journal as unknown as Journal, quiet);
   expect(open(store)).toEqual(expected);
+});
+
+test('a node whose removal begins just before the write stays closed', async () => {
+  const store = new MemoryKube(emptied('a'), pending('1'));
+  store.intercept = (method) => {
+    if (method === 'PATCH') store.put(emptied('a', { deletionTimestamp: '2026-01-01T00:00:00Z' }));
+  };
+  await reopenEmptied(store.kube, quiet);
+  expect(open(store)).toEqual([]);
+});
+
+const ZONE = 'topology.kubernetes.io/zone';
+const term = (app: string) => ({ topologyKey: ZONE, labelSelector: { matchLabels: { app } } });
+const required = (app: string) => ({ requiredDuringSchedulingIgnoredDuringExecution: [term(app)] });
+
+test.each([
+  ['no rule', {}, 'a'],
+  ['anti-affinity', { affinity: { podAntiAffinity: required('web') } }, 'b'],
+  ['affinity', { affinity: { podAffinity: required('db') } }, 'b'],
+  ['affinity to a missing pod', { affinity: { podAffinity: required('gone') } }, ''],
+  [
+    'a spread',
+    { topologySpreadConstraints: [{ ...term('web'), maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' }] },
+    'b',
+  ],
+  ['a zonal volume', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] }, 'b'],
+])('a pod with %s reopens only a node where it can run', async (_, spec, expected) => {
+  const zones = Object.entries({ a: 'web', b: 'db' }).flatMap(([zone, app]) => [
+    emptied(zone, { labels: { [LABEL]: 'true', [ZONE]: zone } }),
+    node(`full-${zone}`, { cpu: '1' }, { labels: { [ZONE]: zone } }),
+    pod(app, `full-${zone}`, { labels: { app } }),
+  ]);
+  const store = new MemoryKube(...zones, ...claimed('data', 'b'), pending('1', 'set', spec));
+  await reopenEmptied(store.kube, quiet);
+  expect(
+    open(store)
+      .filter((name) => name?.length === 1)
+      .join(),
+  ).toBe(expected);
 });

@@ -1,6 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { fatalReason, isLive, isReady, moveOf, uidOf } from '../../observe/pods.ts';
+import { fatalReason, isLive, isReady, isRunning, moveOf, uidOf } from '../../observe/pods.ts';
 import { type Group, type PodMove, podMovesOf } from '../../plan/group.ts';
+import { markInUndo, returnMove } from '../recreate/steps.ts';
 import { DONE, type Next, type Observed, type Stage, WAIT } from '../step.ts';
 import { youngestUnsteered } from '../ungated.ts';
 
@@ -34,7 +35,7 @@ function evictOne(group: Group, podMove: PodMove, live: readonly Pod[], { replic
   return { isDone: false, steps: [{ do: 'mark', pod: successor, errand: podMove }] };
 }
 
-/** Evicts a successor that is not Ready, once. The next one is not waited for if it fails too. */
+/** Evicts a successor that does not run, once. The next one is not waited for if it fails too. */
 function undoOne(
   group: Group,
   podMove: PodMove,
@@ -43,11 +44,13 @@ function undoOne(
 ): Next {
   const marked = live.find((pod) => moveOf(pod) === podMove.id);
   if (marked !== undefined)
-    return isReady(marked) ? DONE : { isDone: false, steps: [{ do: 'evict', pod: marked }] };
-  if (live.some((pod) => uidOf(pod) === podMove.uid)) return DONE;
+    return isRunning(marked) ? DONE : { isDone: false, steps: [{ do: 'evict', pod: marked }] };
+  if (live.some((pod) => uidOf(pod) === podMove.uid || moveOf(pod) === returnMove(podMove).id)) return DONE;
   if (live.length < replicas) return WAIT;
   const successor = successorOf(group, podMove, live);
-  return successor === undefined || isReady(successor) || fatalReason(successor) || isQuiet ? DONE : WAIT;
+  if (successor === undefined) return DONE;
+  if (!(isReady(successor) || fatalReason(successor) || isQuiet)) return WAIT;
+  return replicas > 1 && successor.spec?.nodeName ? markInUndo(successor, podMove) : DONE;
 }
 
 /** A StatefulSet's successor has the original's name, and an operator's may. Otherwise it is the youngest pod. */

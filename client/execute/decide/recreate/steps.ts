@@ -4,14 +4,15 @@ import {
   isGated,
   isLive,
   isReady,
+  isRunning,
   moveOf,
   nameOf,
   uidOf,
   unschedulable,
 } from '../../observe/pods.ts';
-import { type Group, type PodMove, podMovesOf } from '../../plan/group.ts';
+import { type Group, type PodMove, podMovesOf, stopsFirst } from '../../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
-import { evictUngated } from '../ungated.ts';
+import { evictUngated, youngestUnsteered } from '../ungated.ts';
 
 /**
  * Moves by recreation, one pod at a time: evict the original, steer its gated successor, and wait until that is
@@ -45,6 +46,9 @@ function recreateOne(
 ): Step[] {
   if (live.some((pod) => moveOf(pod) === podMove.id)) return [];
   const original = originalOf(group, podMove, live);
+  const escaped = escapedMember(group, podMove, live, replicas);
+  if (escaped !== undefined)
+    return escaped.spec?.nodeName ? [{ do: 'mark', pod: escaped, errand: podMove }] : [];
   if (original !== undefined && !isGated(original))
     return live.every(isReady) ? [{ do: 'evict', pod: original }] : [];
   const gatedSuccessor = original ?? live.find(isGated);
@@ -54,6 +58,26 @@ function recreateOne(
   return isFullyReady && group.controller.kind !== 'StatefulSet'
     ? evictUngated(podMovesOf(group), live, 1, isQuiet)
     : [];
+}
+
+/** The successor of one of several replicas, if it has bypassed the gate. It stays where the scheduler puts it. */
+function escapedMember(group: Group, podMove: PodMove, live: readonly Pod[], replicas = 0): Pod | undefined {
+  if (replicas < 2 || live.some((pod) => uidOf(pod) === podMove.uid)) return undefined;
+  if (group.controller.kind === 'StatefulSet')
+    return originalOf(
+      group,
+      podMove,
+      live.filter((pod) => !isGated(pod)),
+    );
+  return live.length >= replicas && !live.some(isGated)
+    ? youngestUnsteered(podMovesOf(group), live, 1)[0]
+    : undefined;
+}
+
+/** Records a successor that the scheduler has placed, so that the run does not evict it later. */
+export function markInUndo(pod: Pod, podMove: PodMove): Next {
+  const errand = pod.spec?.nodeName === podMove.to && isRunning(pod) ? podMove : returnMove(podMove);
+  return { isDone: false, steps: [{ do: 'mark', pod, errand }] };
 }
 
 /**
@@ -73,7 +97,7 @@ export function returnMove(podMove: PodMove): PodMove {
 }
 
 /**
- * Undoes recreations: successors that are not Ready return to their source, and all other pods stay. A pod that fails
+ * Undoes recreations: successors that do not run return to their source, and all other pods stay. A pod that fails
  * on its source as well is not waited for, because that wait might never end.
  */
 function undo(group: Group, observed: Observed): Next {
@@ -93,10 +117,12 @@ function undoMove(
 ): Next {
   const successor = live.find((pod) => moveOf(pod) === podMove.id);
   if (successor !== undefined)
-    return isReady(successor) ? DONE : { isDone: false, steps: [{ do: 'evict', pod: successor }] };
+    return isRunning(successor) ? DONE : { isDone: false, steps: [{ do: 'evict', pod: successor }] };
   const moveBack = returnMove(podMove);
   const returned = live.find((pod) => moveOf(pod) === moveBack.id);
   if (returned !== undefined) return isReady(returned) || fatalReason(returned) || isQuiet ? DONE : WAIT;
+  const escaped = escapedMember(group, podMove, live, replicas);
+  if (escaped !== undefined) return markInUndo(escaped, podMove);
   const original = originalOf(group, podMove, live);
   if (original !== undefined && !isGated(original)) return DONE;
   const gatedSuccessor = original ?? live.find(isGated);
@@ -106,15 +132,16 @@ function undoMove(
   return replicas !== undefined && live.length >= replicas ? DONE : WAIT;
 }
 
-/** One log line for each pod that an undo sent back, with its node and readiness. */
+/** One log line for each pod that an undo has sent back, or has left to recover. */
 export function describeReturnedPods(pods: Iterable<Pod>, groups: readonly Group[]): string[] {
-  const byReturnId = new Map(
-    groups.flatMap(({ way: method, errands: podMoves }) =>
-      method === 'recreate' ? podMoves.map((podMove) => [returnMove(podMove).id, podMove] as const) : [],
-    ),
-  );
+  const podMoves = groups.filter(({ way: method }) => stopsFirst(method)).flatMap(podMovesOf);
+  const byReturnId = new Map(podMoves.map((podMove) => [returnMove(podMove).id, podMove]));
   if (byReturnId.size === 0) return [];
-  return [...pods].flatMap((pod) => {
+  return [...pods].filter(isLive).flatMap((pod) => {
+    if (!isReady(pod) && isRunning(pod) && podMoves.some(({ id }) => id === moveOf(pod)))
+      return [
+        `${nameOf(pod)} is running on ${pod.spec?.nodeName} and not Ready yet, so it is left to recover there`,
+      ];
     const podMove = byReturnId.get(moveOf(pod) ?? '');
     if (podMove === undefined) return [];
     const { spec } = pod;

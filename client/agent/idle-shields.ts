@@ -1,0 +1,50 @@
+/** Ends the shields that no client looks after, so that no autoscaler stays muted. */
+import { someOf } from '../../src/planning/report/wording.ts';
+import type { Kube } from '../cluster/kube.ts';
+import { listAll } from '../cluster/resources.ts';
+import { Journal } from '../execute/journal/journal.ts';
+import { Lease } from '../execute/journal/lease.ts';
+import { markNode } from '../execute/nodes/apply-marks.ts';
+import { isOverruled, marksOf, mutesAutoscalers, SHIELD_IDLE_MS } from '../execute/nodes/marks.ts';
+import { nodesInUse } from '../execute/nodes/retention.ts';
+import { unmarkNodes } from '../execute/observe/remnants.ts';
+
+/** A look for orphaned shields lists all nodes, so it is rare. */
+const LOOK_MS = 5 * 60_000;
+const lastLook = new WeakMap<Kube, number>();
+
+/** For a run that waits for a person. Its next batch sets the shields again. The caller holds the lease. */
+export async function liftIdleShields(
+  kube: Kube,
+  journal: Journal,
+  say: (line: string) => void,
+): Promise<void> {
+  const inUse = await nodesInUse(kube, journal);
+  const lifted: string[] = [];
+  for (const node of await listAll(kube, 'Node')) {
+    const { name = '' } = node.metadata ?? {};
+    if (await markNode(kube, node, 'rest', { journal, isInUse: inUse.has(name) })) lifted.push(name);
+  }
+  await journal.revise({}, { sweptIn: journal.progress.epoch });
+  if (lifted.length > 0) say(`Lifted the shields of the idle run ${journal.progress.run}: ${someOf(lifted)}`);
+}
+
+/** Once a node has lost the run's annotation, only the journal tells `resume` that a person has uncordoned it. */
+export async function rememberUncordoned(kube: Kube, journal: Journal): Promise<void> {
+  const names = (await listAll(kube, 'Node')).flatMap(
+    (node) => (isOverruled(marksOf(node)) && node.metadata?.name) || [],
+  );
+  if (names.length > 0)
+    await journal.revise({}, { unmarked: [...new Set([...(journal.progress.unmarked ?? []), ...names])] });
+}
+
+/** For a run whose journal was deleted, and for a new node that has joined after the end of its run. */
+export async function liftOrphanedShields(kube: Kube, say: (line: string) => void): Promise<void> {
+  if (kube.now - (lastLook.get(kube) ?? 0) < LOOK_MS) return;
+  lastLook.set(kube, kube.now);
+  const nodes = (await listAll(kube, 'Node')).filter((node) => mutesAutoscalers(marksOf(node)));
+  if (nodes.length === 0 || (await Lease.idleTime(kube)) < SHIELD_IDLE_MS || (await Journal.read(kube)))
+    return;
+  await unmarkNodes(kube, nodes);
+  say(`Lifted the shields that no run needs: ${someOf(nodes.map(({ metadata }) => metadata?.name ?? ''))}`);
+}

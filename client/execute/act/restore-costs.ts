@@ -1,0 +1,32 @@
+/**
+ * Karpenter takes a node whose pods all have the lowest deletion cost for empty, and deletes it. Pods that survive
+ * their batch therefore get their own cost back before any shield is lifted.
+ */
+import type { Pod } from 'kubernetes-types/core/v1';
+import { throwUnlessOutdated } from '../../cluster/api-error.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { hasLowestCost } from '../decide/adopt/steps.ts';
+import { controllerOf, isLive, podPath } from '../observe/pods.ts';
+import { type Group, stopsFirst } from '../plan/group.ts';
+import { deletionCostPatch } from './act.ts';
+
+/** The live pods of a batch that have the lowest deletion cost. */
+export function cheapenedPods(groups: readonly Group[], pods: Iterable<Pod>): Pod[] {
+  const controllers = new Set(
+    groups.flatMap(({ way, controller }) => (stopsFirst(way) ? [] : controller.uid)),
+  );
+  return [...pods].filter(
+    (pod) => isLive(pod) && hasLowestCost(pod) && controllers.has(controllerOf(pod)?.uid ?? ''),
+  );
+}
+
+/** @param groups these hold the costs that the originals had before */
+export async function restoreCosts(
+  kube: Kube,
+  pods: readonly Pod[],
+  groups: readonly Group[] = [],
+): Promise<void> {
+  const errands = groups.flatMap((group) => group.errands);
+  for (const pod of pods)
+    await kube.patch(podPath(pod), deletionCostPatch({ errands }, pod, false)).catch(throwUnlessOutdated);
+}

@@ -1,0 +1,10 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+
+// The simulated clock needs a process of its own.
+test("the commands and the agent respect people's marks, and end their own", () => {
+  const argv = [join(import.meta.dirname, 'run.ts'), '--only', 'stories'];
+  const { stdout, stderr } = spawnSync(process.execPath, argv, { encoding: 'utf8', timeout: 110_000 });
+  expect(stdout + stderr).toMatch(/^[1-9]\d* passed, 0 failed$/m);
+});
