@@ -1,12 +1,14 @@
 /** `npm run bench -- real`: the agent beside the real autoscalers. bench/results/real.md has the method. */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { readFlags, UsageError } from '../client/terminal/flags.ts';
+import { oneOf, readFlags } from '../client/terminal/flags.ts';
 import { guidedPolicy } from '../test/weeks/ordinary/guide.ts';
 import { printRow } from './fleets/measure.ts';
 import { caseOf } from './real/cases.ts';
-import { type Played, play } from './real/play.ts';
+import { type Played, play, type Side } from './real/play.ts';
+import { billPlot } from './real/plot.ts';
 
 const { values } = readFlags(process.argv.slice(2), {
   // The path of a Cluster Autoscaler with the kwok provider. Without it, Karpenter runs.
@@ -20,15 +22,32 @@ const { values } = readFlags(process.argv.slice(2), {
   results: { type: 'string', default: join(homedir(), '.cache/restow/real') },
   // Adds the model's figures for the ordinary clusters.
   model: { type: 'boolean', default: false },
+  // More chart values, as `helm --set` takes them.
+  set: { type: 'string' },
+  // How many clusters run together.
+  parallel: { type: 'string', default: '1' },
+  // An SVG file for the bill over time.
+  plot: { type: 'string' },
 });
 const program = values['cluster-autoscaler'];
 const autoscaler = program ? 'cluster-autoscaler' : 'karpenter';
 const [hours, speed] = [values.hours, values.speed].map(Number);
+const SIDES: Record<string, Side> = {
+  alone: {},
+  restow: { hasAgent: true },
+  price: { hasAgent: true, values: ['agent.config.planning.objective.kind=lexicographic'] },
+  after: { hasAgent: true, startsLate: true },
+  ...(program
+    ? { tuned: { threshold: 0.8 } }
+    : {
+        waiting: { hasAgent: true, consolidation: { policy: 'WhenEmptyOrUnderutilized', afterMinutes: 30 } },
+        'when-empty': { hasAgent: true, consolidation: { policy: 'WhenEmpty' } },
+      }),
+};
 const sides = values.sides.split(',').map((side) => {
-  if (!/^(alone|restow)\d*$/.test(side) && !(program && /^tuned\d*$/.test(side)))
-    throw new UsageError('--sides takes alone and restow, and with --cluster-autoscaler also tuned');
-  const workLimit = side.startsWith('restow') ? Number(values['work-limit']) : undefined;
-  return { side, workLimit, threshold: side.startsWith('tuned') ? 0.8 : undefined };
+  const settings = SIDES[oneOf('sides', side.replace(/\d+$/, ''), Object.keys(SIDES))];
+  const workLimit = settings.hasAgent ? Number(values['work-limit']) : undefined;
+  return { ...settings, side, workLimit, values: [settings.values ?? [], values.set ?? []].flat() };
 });
 mkdirSync(values.results, { recursive: true });
 
@@ -41,12 +60,19 @@ function meanBill({ bills }: Played, from: number): string {
   ).toFixed(3);
 }
 
-const rows = [];
-for (const cluster of values.clusters.split(',')) {
+function playSides(cluster: string) {
   const runs = sides.map(async (each) => {
     const name = join(
       values.results,
-      [autoscaler, cluster.replaceAll(':', '-'), hours, speed, each.side, each.workLimit ?? []]
+      [
+        autoscaler,
+        cluster.replaceAll(':', '-'),
+        hours,
+        speed,
+        each.side,
+        each.workLimit ?? [],
+        each.hasAgent && values.set ? encodeURIComponent(values.set) : [],
+      ]
         .flat()
         .join('-'),
     );
@@ -59,8 +85,13 @@ for (const cluster of values.clusters.split(',')) {
     const played: Played = JSON.parse(readFileSync(`${name}.json`, 'utf8'));
     return { ...each, cluster, played, scenario: drawn.scenario };
   });
-  rows.push(...(await Promise.all(runs)));
+  return Promise.all(runs);
 }
+
+const rows = [];
+for (const waiting = values.clusters.split(','); waiting.length > 0; )
+  rows.push(...(await Promise.all(waiting.splice(0, Number(values.parallel) || 1).map(playSides))).flat());
+if (values.plot !== undefined) writeFileSync(values.plot, await billPlot(rows, hours));
 
 // The model replaces this process's clock, so it is loaded after the last real run.
 const model = values.model ? await import('../test/weeks/ordinary/day.ts') : undefined;

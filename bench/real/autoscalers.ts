@@ -15,8 +15,8 @@ import { nodeObject, until } from '../../test/cluster/scene.ts';
 import { ALIVE, type Cluster } from '../../test/cluster/start.ts';
 import { MINUTE } from '../../test/weeks/cluster.ts';
 import { type Host, TYPES, ZONES } from '../../test/weeks/ordinary/placement.ts';
-import { BATCH_FLAGS, fastKarpenter } from '../week/fast-karpenter.ts';
 import type { Case } from './cases.ts';
+import { BATCH_FLAGS, fastKarpenter } from './fast-karpenter.ts';
 import { scaled } from './workloads.ts';
 
 export interface Autoscaler {
@@ -24,6 +24,12 @@ export interface Autoscaler {
   readonly realName: (node: string) => string;
   /** Lets it remove nodes. */
   readonly release: () => Promise<void>;
+}
+
+/** The disruption settings of Karpenter's NodePool. */
+export interface Consolidation {
+  readonly policy: Parameters<typeof allowDisruption>[1];
+  readonly afterMinutes?: number;
 }
 
 const GROUP = 'eks.amazonaws.com/nodegroup';
@@ -71,6 +77,7 @@ export async function underKarpenter(
   cluster: Cluster,
   { start: { hosts } }: Case,
   speed: number,
+  { policy, afterMinutes = 0 }: Consolidation = { policy: 'WhenEmptyOrUnderutilized' },
 ): Promise<Autoscaler> {
   const { api } = cluster;
   await startKarpenter(cluster, TYPES.map(asOffered), fastKarpenter(speed), BATCH_FLAGS, ZONES);
@@ -86,7 +93,7 @@ export async function underKarpenter(
   const { items } = await api.get<List<KubernetesObject & { status: { nodeName: string } }>>(CLAIMS);
   return {
     realName: (node) => items.find(({ metadata }) => metadata.name === node)?.status.nodeName ?? node,
-    release: () => allowDisruption(api, 'WhenEmptyOrUnderutilized'),
+    release: () => allowDisruption(api, policy, `${Math.round((60 * afterMinutes) / speed)}s`),
   };
 }
 

@@ -49,13 +49,16 @@ const QUIET: Record<string, () => Case> = {
   minimums: () => quiet([type('m5.2xlarge', 8, 32, 0.384), 3], halfCores(18), [], 1),
 };
 
-/** @param name one of `QUIET`, or `ordinary:SEED:NODES[:FIXED]`, or `plain:SEED:NODES`, which has only the drawn applications */
+/**
+ * @param name one of `QUIET`, or `KIND:SEED:NODES[:FIXED]`. The kind `ordinary` is the model's busy cluster, and `plain`
+ * has only its applications. The load of `daily` changes only with the time of day, and that of `still` never.
+ */
 export function caseOf(name: string, autoscaler: Scenario['autoscaler'], hours: number): Case {
   if (Object.hasOwn(QUIET, name)) return QUIET[name]();
-  const [, kind, ...numbers] = /^(ordinary|plain):(\d+):(\d+)(?::(\d+))?$/.exec(name) ?? [];
+  const [, kind, ...numbers] = /^(ordinary|plain|daily|still):(\d+):(\d+)(?::(\d+))?$/.exec(name) ?? [];
   if (kind === undefined) throw new Error(`no such cluster: ${name}`);
   const [seed, nodes, fixed] = numbers.map((text) => Number(text ?? 0));
-  const scenario = { seed, nodes, fixed, autoscaler, hours };
+  const scenario = { seed, nodes, fixed, autoscaler, hours, isQuiet: kind === 'daily' };
   const start = drawCluster(scenario);
   if (kind === 'plain')
     for (const each of start.apps.values())
@@ -64,7 +67,7 @@ export function caseOf(name: string, autoscaler: Scenario['autoscaler'], hours: 
     start,
     pools: GROUPS,
     minimum: 0,
-    churnSeed: 1000 * seed,
-    ...(kind === 'ordinary' && { scenario }),
+    ...(kind !== 'still' && { churnSeed: 1000 * seed }),
+    ...((kind === 'ordinary' || kind === 'daily') && { scenario }),
   };
 }

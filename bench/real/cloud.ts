@@ -1,7 +1,7 @@
 import { EMPTIED, SHIELDED } from '../../client/execute/names.ts';
 import type { Api, List } from '../../test/cluster/api.ts';
 import { ALIVE } from '../../test/cluster/start.ts';
-import { DRAINING, type WatchedNode } from '../week/meter.ts';
+import { DRAINING, type WatchedNode } from './meter.ts';
 
 const LAUNCH_MS = 90_000;
 

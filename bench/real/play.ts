@@ -16,20 +16,30 @@ import type { OrdinaryCluster } from '../../test/weeks/ordinary/cluster.ts';
 import { START } from '../../test/weeks/ordinary/draw.ts';
 import { guidedPolicy } from '../../test/weeks/ordinary/guide.ts';
 import { TYPES } from '../../test/weeks/ordinary/placement.ts';
-import { Meter, type Totals } from '../week/meter.ts';
-import { startAgent } from '../week/tools.ts';
-import { asOffered, underClusterAutoscaler, underKarpenter } from './autoscalers.ts';
+import { startAgent } from './agent.ts';
+import { asOffered, type Consolidation, underClusterAutoscaler, underKarpenter } from './autoscalers.ts';
 import type { Case } from './cases.ts';
 import { Cloud } from './cloud.ts';
+import { Meter, type Totals } from './meter.ts';
 import { create, createAll, update } from './workloads.ts';
 
-export interface Playing {
+export interface Side {
+  readonly hasAgent?: boolean;
+  /** Cluster Autoscaler's utilization threshold. */
+  readonly threshold?: number;
+  readonly consolidation?: Consolidation;
+  /** More chart values, as `helm --set` takes them. */
+  readonly values?: readonly string[];
+  /** Whether the autoscaler is alone for the first half of the run. */
+  readonly startsLate?: boolean;
+}
+
+export interface Playing extends Side {
   readonly hours: number;
   /** Simulated seconds per real one. */
   readonly speed: number;
   /** The path of Cluster Autoscaler. Without it, Karpenter runs. */
   readonly program: string | undefined;
-  readonly threshold: number | undefined;
   /** The agent's work limit. Without it, the autoscaler is alone. */
   readonly workLimit: number | undefined;
   /** Where to keep the logs, without an extension. */
@@ -47,7 +57,7 @@ export interface Played extends Totals {
 }
 
 /** The chart values that differ from the guide's command: its timers run on the benchmark's clock. */
-function valuesFor({ speed, program, workLimit }: Playing): string {
+function valuesFor({ speed, program, workLimit, values = [] }: Playing): string {
   const policy = {
     ...DEFAULT_POLICY,
     removalTimeout: '30m',
@@ -61,6 +71,7 @@ function valuesFor({ speed, program, workLimit }: Playing): string {
   return [
     ...settings,
     ...(program ? ['karpenter.enabled=false,agent.config.emptied=cluster-autoscaler'] : []),
+    ...values,
   ].join();
 }
 
@@ -81,7 +92,7 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
   try {
     const autoscaler = await (program
       ? underClusterAutoscaler(cluster, played, speed, program, threshold)
-      : underKarpenter(cluster, played, speed));
+      : underKarpenter(cluster, played, speed, playing.consolidation));
     await createAll(cluster, start, autoscaler.realName, speed);
     stops.push(await provideVolumes(api));
     const release = workLimit && (await startAgent(cluster, types.map(asOffered), valuesFor(playing)));
@@ -96,7 +107,7 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
     stops.push(await cloud.start(api, speed, priceOf, say));
     await autoscaler.release();
     stops.push(await meter.start(api));
-    if (release) await release();
+    let releaseAt = playing.startsLate ? hours / 2 : 0;
     const agenda: { at: number; act: () => void }[] = [];
     const after = (at: number, act: () => void): void => void agenda.push({ at, act });
     if (churnSeed !== undefined)
@@ -105,7 +116,7 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
         random(churnSeed),
         START,
         hours * HOUR,
-        true,
+        !played.scenario?.isQuiet,
       );
     agenda.sort((a, b) => a.at - b.at);
     const stateOf = ({ replicas, revision }: App) => `${replicas} replicas of revision ${revision}`;
@@ -121,6 +132,10 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
         say(`${app.name} has ${stateOf(app)}, ${app.cpu}m each`);
       }
       if (!release) continue;
+      if (meter.hour >= releaseAt) {
+        releaseAt = Infinity;
+        await release();
+      }
       const lines = readFileSync(join(cluster.folder, 'restow-agent.log'), 'utf8').split('\n').slice(0, -1);
       for (const line of lines.slice(said.length)) say(`agent: ${line}`);
       said = lines;

@@ -7,10 +7,10 @@ import { cached, run } from '../../test/cluster/build/build.ts';
 const SOURCE = join(import.meta.dirname, '../../test/cluster/build/karpenter');
 
 /** How long a node is spared after a pod was nominated for it. Scaled, it would end before a busy scheduler binds the pod. */
-export const NOMINATION_SECONDS = 2;
+const NOMINATION_SECONDS = 2;
 
 /** How long Karpenter trusts its finding that an unchanged cluster is consolidated. */
-export const RECHECK_SECONDS = 6;
+const RECHECK_SECONDS = 6;
 
 export const BATCH_FLAGS = ['--batch-max-duration=1s', '--batch-idle-duration=200ms'];
 

@@ -1,6 +1,5 @@
 import type { Api, KubernetesObject, List } from '../../test/cluster/api.ts';
 import { isReady, type Pod } from '../../test/cluster/pods.ts';
-import { typeOf } from '../karpenter/clusters.ts';
 
 export interface Totals {
   /** The bill per hour whenever it changed, by simulated hour. */
@@ -32,48 +31,25 @@ export class Meter {
     byRestow: { restarts: 0, outages: 0 },
     pendingSeconds: 0,
   };
-  /** When a pod or node last changed. */
-  changedAt = Date.now();
   readonly #speed: number;
   readonly #priceOf: (labels: Labels) => number;
   readonly #ready = new Map<string, Set<string>>();
   readonly #replicated = new Set<string>();
   readonly #pending = new Set<string>();
-  /** Pods that are starting, ending or part of a Job. */
-  readonly #unsettled = new Set<string>();
   readonly #disrupted = new Set<string>();
   readonly #prices = new Map<string, number>();
   readonly #leaving = new Set<string>();
   #zero = Date.now();
-  #stoppedAt: number | undefined;
   #integratedAt = Date.now();
 
   /** @param speed simulated seconds per real one */
-  constructor(speed: number, priceOf = (labels: Labels) => Number(typeOf(labels).price)) {
+  constructor(speed: number, priceOf: (labels: Labels) => number) {
     this.#priceOf = priceOf;
     this.#speed = speed;
   }
 
   get hour(): number {
-    return (((this.#stoppedAt ?? Date.now()) - this.#zero) * this.#speed) / 3_600_000;
-  }
-
-  /** Whether something is under way that will change the cluster without a new decision. */
-  get isBusy(): boolean {
-    return this.#unsettled.size + this.#leaving.size > 0;
-  }
-
-  skip(hours: number): void {
-    this.#zero -= (hours * 3_600_000) / this.#speed;
-  }
-
-  /** Stops the clock during a wait. */
-  async standStill(wait: () => Promise<void>): Promise<void> {
-    this.#stoppedAt = Date.now();
-    await wait();
-    this.#zero += Date.now() - this.#stoppedAt;
-    this.#integratedAt = Date.now();
-    this.#stoppedAt = undefined;
+    return ((Date.now() - this.#zero) * this.#speed) / 3_600_000;
   }
 
   /** @param replicas the fewest that the workload is meant to have */
@@ -107,7 +83,6 @@ export class Meter {
   }
 
   #seeNode({ metadata, spec }: WatchedNode, isGone: boolean): void {
-    const before = [this.#prices.size, this.#leaving.size].join();
     const bill = this.#bill;
     if (isGone) this.#prices.delete(metadata.name);
     else this.#prices.set(metadata.name, this.#priceOf(metadata.labels));
@@ -117,20 +92,13 @@ export class Meter {
       metadata.name,
       !isGone && (isDisrupted || metadata.deletionTimestamp !== undefined),
     );
-    if (before !== [this.#prices.size, this.#leaving.size].join()) this.changedAt = Date.now();
     if (bill !== this.#bill) this.totals.bills.push([this.hour, this.#bill]);
   }
 
   #seePod(pod: WatchedPod, isGone: boolean): void {
     this.#integrate();
-    this.changedAt = Date.now();
-    const { uid = '', labels, annotations, deletionTimestamp, ownerReferences } = pod.metadata;
+    const { uid = '', labels, annotations, deletionTimestamp } = pod.metadata;
     const isLive = !isGone && deletionTimestamp === undefined && pod.status?.phase !== 'Succeeded';
-    include(
-      this.#unsettled,
-      uid,
-      !isGone && !(isLive && isReady(pod) && ownerReferences?.[0]?.kind !== 'Job'),
-    );
     include(
       this.#pending,
       uid,
@@ -159,7 +127,7 @@ export class Meter {
   #integrate(): void {
     const seconds = ((Date.now() - this.#integratedAt) * this.#speed) / 1000;
     this.#integratedAt = Date.now();
-    if (this.#stoppedAt === undefined) this.totals.pendingSeconds += this.#pending.size * seconds;
+    this.totals.pendingSeconds += this.#pending.size * seconds;
   }
 }
 

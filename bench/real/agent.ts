@@ -1,0 +1,44 @@
+import type { Figures } from '../../client/agent/published.ts';
+import { runContainer } from '../../test/cluster/agent/chart.ts';
+import { installAsGuide } from '../../test/cluster/agent/guide.ts';
+import type { Api } from '../../test/cluster/api.ts';
+import { type MachineType, priceFile } from '../../test/cluster/karpenter.ts';
+import { until } from '../../test/cluster/scene.ts';
+import type { Cluster } from '../../test/cluster/start.ts';
+
+const MAPS = '/api/v1/namespaces/restow-system/configmaps';
+
+/**
+ * Installs the chart with the guide's commands, and runs the agent's container as a process.
+ * @param values more chart values, as `helm --set` takes them
+ * @returns the function that lets the agent apply plans
+ */
+export async function startAgent(
+  cluster: Cluster,
+  types: readonly MachineType[],
+  values: string,
+): Promise<() => Promise<unknown>> {
+  const { api } = cluster;
+  await installAsGuide(
+    cluster,
+    `--set agent.config.policy.restarts=evictable --set-file agent.prices=${priceFile(cluster, types)} --set '${values}'`,
+  );
+  // The first report takes several searches, and is made before the clock starts.
+  const stop = (isStopped: boolean) =>
+    api.patch('/api/v1/namespaces/restow-system', {
+      metadata: { annotations: { 'restow.dev/paused': `${isStopped}` } },
+    });
+  await stop(true);
+  await runContainer(cluster, 'restow-agent');
+  await until(
+    'there is a report',
+    async () => 'report' in (await stored<Figures>(api, 'restow-report', 'figures')),
+    900,
+  );
+  return () => stop(false);
+}
+
+async function stored<T>(api: Api, name: string, key: string): Promise<Partial<T>> {
+  const found = await api.get<{ data: Record<string, string> }>(`${MAPS}/${name}`).catch(() => undefined);
+  return JSON.parse(found?.data[key] ?? '{}');
+}
