@@ -54,7 +54,17 @@ export async function textAt(
     Boolean,
   );
   const redacted = secrets.reduce((rest, secret) => rest.replaceAll(secret, '***'), text);
-  throw new Failure(`${url.host} returned ${status}: ${serverText(redacted)}`);
+  throw new ErrorStatus(`${url.host} returned ${status}: ${serverText(redacted)}`, status);
+}
+
+/** A server's answer with a status of 300 or more. */
+export class ErrorStatus extends Failure {
+  readonly status: number;
+
+  constructor(message: string, status: number) {
+    super(message);
+    this.status = status;
+  }
 }
 
 interface Reply {

@@ -1,4 +1,5 @@
 /** Reads what pods use: one sample and the VPA's recommendations from the cluster, or a history from Prometheus. */
+
 import { type JsonRecord, recordsIn } from '../../src/input/record.ts';
 import { resizesNewPods } from '../../src/kubernetes/input/usage-objects.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
@@ -16,7 +17,7 @@ import { type FlagValues, oneOf, UsageError, valueFlag } from '../terminal/flags
 import { listOptional } from './add-ons.ts';
 import { ApiError } from './api-error.ts';
 import type { Kube } from './kube.ts';
-import { query, withoutCredentials } from './prometheus.ts';
+import { ErrorStatus, query, withoutCredentials } from './prometheus.ts';
 
 export interface UsageSettings {
   readonly source?: (typeof USAGE_SOURCES)[number] | undefined;
@@ -142,7 +143,7 @@ async function answersFor(
     try {
       answers.push([field, await ask(whole)]);
     } catch (error) {
-      if (!(error instanceof Failure) || !/ returned (422|503)/.test(error.message)) throw error;
+      if (!(error instanceof ErrorStatus) || ![422, 503].includes(error.status)) throw error;
       for (const name of containers)
         answers.push([field, await ask(queriesOf([`container=${JSON.stringify(name)}`])[field])]);
     }

@@ -81,7 +81,9 @@ test('emptyDir data is a risk only for the pods that move', async () => {
   const cache = deployment('cache', ['big'], scratch);
   const messages = async (...flags: string[]) =>
     (await report(file(list(big, small, cache)), ...flags)).risks?.filter(({ code }) => code === 'empty-dir');
-  expect(await messages()).toMatchObject([{ message: '1 pod of shop/cache loses its emptyDir data.' }]);
+  expect(await messages()).toMatchObject([
+    { message: '1 pod of shop/cache loses its emptyDir data, as in a rollout.' },
+  ]);
   expect(await messages('--max-moves', '0')).toEqual([]);
 });
 
@@ -225,7 +227,7 @@ test('-o wide says each warning and pending pod once', async () => {
   const waiting = pod('huge', undefined, { ...asking({ cpu: '500' }), status: { phase: 'Pending' } });
   const dump = file(list(big, small, deployment('cache', ['big'], scratch), waiting));
   const { text, err } = await restow('plan', dump, '-o', 'wide');
-  for (const part of ['Its pods may move', 'no room for 1 pod', 'A bare number'])
+  for (const part of ['emptyDir data', 'no room for 1 pod', 'A bare number'])
     expect(`${text} ${err}`.split(part), part).toHaveLength(2);
 });
 
@@ -247,8 +249,8 @@ test('a risk holds every name that its message cuts', async () => {
   const { risks } = await report(
     file(list(big, small, ...names.map((name) => deployment(name, ['big'], scratch)))),
   );
-  expect(risks?.[0]).toMatchObject({
-    message: '2 pods lose their emptyDir data: shop/first-long-workload and 1 more.',
+  expect(risks?.at(-1)).toMatchObject({
+    message: '2 pods lose their emptyDir data, as in a rollout: shop/first-long-workload and 1 more.',
     subjects: names.map((name) => `shop/${name}`),
   });
 });
