@@ -223,7 +223,7 @@ export const planning: Cases = {
     const file = join(scratch, 'snapshot.json');
     writeFileSync(file, JSON.stringify(snapshot));
     await openOffline(page, await restow('plan', file, '-o', 'html', '--explain'));
-    await see(region(page, 'Warnings'), MARKUP);
+    await see(region(page, 'Summary'), MARKUP);
     await page.getByRole('slider').fill('2');
     await see(tile(page, 'n1'), '1 out');
     await tile(page, 'n3').click();
