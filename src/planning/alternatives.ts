@@ -4,14 +4,17 @@
  */
 
 import { ReadError } from '../input/read-error.ts';
+import type { JsonRecord } from '../input/record.ts';
 import { buildCatalog } from '../kubernetes/groups/catalog.ts';
 import type { Offer as CatalogOffer } from '../kubernetes/groups/limits.ts';
+import { nodeTemplates, readNodes } from '../kubernetes/groups/templates.ts';
 import type { Amounts } from '../kubernetes/input/amounts.ts';
 import type { SpecialKind } from '../kubernetes/machines/machine-type.ts';
 import { spotSaid } from '../kubernetes/pins/annotations.ts';
 import type { ClusterSnapshot, Given } from '../kubernetes/to-snapshot.ts';
 import { type Alternatives, OFFER_KINDS, type Offer, type OfferKind } from '../model/cluster-facts.ts';
 import { formatDecimal } from '../model/decimal.ts';
+import { LIMITS } from '../model/limits.ts';
 import { NANO_EXPONENT } from '../model/quantity.ts';
 import { countReplicas } from '../model/replicas/placement.ts';
 import { DEFAULT_CURRENCY, type Snapshot, workloadKey } from '../model/snapshot.ts';
@@ -92,12 +95,11 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
     return [kind, buildCatalog(rows, source, note, request).offers];
   });
   const offers = new Map<string, Offer>();
-  const limits = new Map<string, Record<string, string>>();
+  const limits = groupLimitsOf(objects.groups, source.nodes);
   for (const [kind, some] of found)
     for (const { pool, template, capacity } of some) {
       if (offers.has(pool.name)) continue;
       const isLimited = template.headroom.size > 0;
-      if (isLimited) limits.set(template.name, quantities(template.headroom));
       offers.set(pool.name, {
         kind,
         pool,
@@ -106,9 +108,25 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
     }
   return {
     offers: [...offers.values()],
-    ...(limits.size > 0 && { limits: Array.from(limits, ([group, remaining]) => ({ group, remaining })) }),
+    ...(limits.length > 0 && { limits }),
     ...noteFields([...notes.values()]),
   };
+}
+
+/**
+ * What each NodePool with limits may still add. One that has reached them offers nothing, but still binds the offers
+ * of an earlier plan.
+ * @throws ReadError
+ */
+export function groupLimitsOf(
+  groups: readonly JsonRecord[],
+  nodes: Parameters<typeof readNodes>[0],
+): NonNullable<Offers['limits']> {
+  if (!groups.some(({ kind }) => kind === 'NodePool')) return [];
+  return nodeTemplates(groups, readNodes(nodes), () => undefined)
+    .filter(({ headroom }) => headroom.size > 0)
+    .slice(0, LIMITS.pools)
+    .map(({ name, headroom }) => ({ group: name, remaining: quantities(headroom) }));
 }
 
 /** The kind of offers that a note is about, if it does not concern the standard ones. */

@@ -3,6 +3,7 @@ import type { LiftRule, Obstacle } from './lift-rule.ts';
 import { bandwidth, uplinkBandwidth } from './rules/bandwidth.ts';
 import { nodeCapacity, transientCapacity } from './rules/capacity.ts';
 import { deviceCapacity, gpuHeadroom } from './rules/gpus.ts';
+import { groupLimit } from './rules/group-limit.ts';
 import { latency } from './rules/latency.ts';
 import { movable } from './rules/movable.ts';
 import { excluded, maxDowntime, maxMoves, maxSlots, surge, typesPerGroup } from './rules/move-options.ts';
@@ -60,6 +61,7 @@ export const LIFT_RULES: readonly LiftRule[] = [
   gpuHeadroom,
   reserve,
   poolMinimum,
+  groupLimit,
   typesPerGroup,
   drain,
   excluded,

@@ -1,7 +1,7 @@
 import type { Options } from '../../src/model/options.ts';
 import type { Node, Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { withBill, withCommitments } from './bill.ts';
-import { withSpot } from './choices.ts';
+import { withGroupLimit, withSpot } from './choices.ts';
 import { drawnRestarts } from './kind-rules.ts';
 import { largerSnapshot } from './larger-snapshot.ts';
 import { drawnReserve, mixedOptions, mixedSnapshot } from './mixed-question.ts';
@@ -15,7 +15,7 @@ export interface Request {
 
 /**
  * A request in which every feature may meet every other. Each is drawn by itself (probabilities in percent): pending pods
- * (75), for which the plan makes room (35) or keeps it; the reserve (35); a catalog (50); commitments (40), a quarter of
+ * (75), for which the plan makes room (35) or keeps it; the reserve (35); a catalog (50), often with a limit; commitments (40), a quarter of
  * them with traffic prices; GPUs (40), half of them shared by card; restarts (30); a minimum saving (20); spot nodes (10);
  * and the rules and options of `mixedSnapshot` (35).
  * @param size `tiny` has at most five nodes, three replicas and two pending pods, which suits brute force
@@ -50,6 +50,7 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
       ...(devices && { devices }),
     }));
   snapshot = { ...snapshot, nodes: snapshot.nodes.slice(0, own) };
+  if (inner % 5 < 2) snapshot = withGroupLimit(snapshot, { openable }, inner);
   const options: Options = {
     objective: draw.pick([
       { kind: 'lexicographic' },

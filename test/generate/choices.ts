@@ -52,6 +52,27 @@ export function drawnTypes(seed: number): Pick<Options, 'openable' | 'typesPerGr
   };
 }
 
+/** The snapshot with a limit on the nodes or cores, or both, of the first pool and most (80) of the others. */
+export function withGroupLimit(
+  snapshot: Snapshot,
+  { openable = [] }: Pick<Options, 'openable'>,
+  seed: number,
+): Snapshot {
+  if (openable.length === 0) return snapshot;
+  const draw = random(seed + 8_000_009);
+  const offers = openable
+    .filter((_, p) => p === 0 || draw.chance(0.8))
+    .map((pool) => ({
+      kind: 'standard' as const,
+      pool,
+      group: 'main',
+      capacity: { cpu: Number(pool.allocatable['cpu']) + draw.int(0, 1) },
+    }));
+  const [nodes, cpu] = [draw.pick([0, 1, 1, 1, 2]), draw.int(2, 9)];
+  const remaining = draw.pick<Record<string, number>>([{ nodes }, { cpu }, { nodes, cpu }]);
+  return { ...snapshot, alternatives: { offers, limits: [{ group: 'main', remaining }] } };
+}
+
 /** The same deployment with spot nodes (40) and workloads that allow them (60), most of these up to a share. */
 export function withSpot(snapshot: Snapshot, seed: number): Snapshot {
   const draw = random(seed + 6_000_011);

@@ -41,6 +41,19 @@ export function spotBreaches({ snapshot, replicas, slots }: Deployed, add: Add):
   }
 }
 
+/** The drawn limits and sizes are whole numbers. */
+function groupLimitBreaches({ snapshot: { alternatives } }: Deployed, inUse: string[], add: Add): void {
+  for (const { group, remaining } of alternatives?.limits ?? [])
+    for (const [resource, most] of Object.entries(remaining)) {
+      let over = -Number(most);
+      for (const { pool, capacity } of alternatives?.offers.filter((offer) => offer.group === group) ?? [])
+        over +=
+          inUse.filter((node) => node.startsWith(`${pool.name}-new-`)).length *
+          Number({ ...capacity, nodes: 1 }[resource]);
+      if (over > 0) add('group-limit', 0, `${group} ${resource}`, over);
+    }
+}
+
 export function endBreaches(deployed: Deployed, add: Add): void {
   const { snapshot, options, replicas, slots } = deployed;
   const start = new Map(replicas.map((replica) => [replica, replica.origin]));
@@ -53,6 +66,7 @@ export function endBreaches(deployed: Deployed, add: Add): void {
     );
     if (inUse.length < minimum) add('pool-minimum', 0, name, minimum - inUse.length);
   }
+  groupLimitBreaches(deployed, [...new Set(end.values())], add);
   // The drawn pools name no type or group, so each is a type of its own in one group.
   const types = (options.openable ?? []).filter(
     ({ name, capacityType }) =>

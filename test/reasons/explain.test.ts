@@ -521,3 +521,19 @@ test('a node that can go only in place of another names the rules that keep one 
       /another node then stays.*\(reserve\); default\/typha needs host port 5473/,
     );
 });
+
+test("a node group's limit is named where it keeps a node", async () => {
+  const pool = { name: 'small', count: 2, pricePerHour: 1, allocatable: { cpu: 4 } };
+  const snapshot = {
+    nodes: [{ name: 'n1', pricePerHour: 10, allocatable: { cpu: 8 } }],
+    workloads: [{ name: 'a', requests: { cpu: 4 }, replicas: { n1: 2 } }],
+    alternatives: {
+      offers: [{ kind: 'standard' as const, pool, group: 'main' }],
+      limits: [{ group: 'main', remaining: { cpu: 6 } }],
+    },
+  };
+  const { nodes } = await ask(snapshot, { openable: [pool] });
+  expect(nodes).toMatchObject([
+    { node: 'n1', state: 'kept', reasons: [{ rule: 'group-limit', subject: 'main' }] },
+  ]);
+});

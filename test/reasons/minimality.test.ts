@@ -86,6 +86,8 @@ test('lifting all reasons makes the best plan do it, lifting some never does', a
   expect(unproved / claims).toBeLessThan(0.02);
   expect(several / claims).toBeGreaterThan(0.1);
   // These questions have no reserve, and one new type at most.
-  const drawn = LIFT_RULES.filter(({ rule }) => rule !== 'reserve' && rule !== 'types-per-group');
+  const drawn = LIFT_RULES.filter(
+    ({ rule }) => !['reserve', 'types-per-group', 'group-limit'].includes(rule),
+  );
   if (LONG) for (const { rule } of drawn) expect(counts.get(rule) ?? 0, rule).toBeGreaterThan(0);
 }, 1_200_000);

@@ -6,7 +6,7 @@ import type { Plan } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
-import { drawnChoices, drawnTypes, withSpot } from '../generate/choices.ts';
+import { drawnChoices, drawnTypes, withGroupLimit, withSpot } from '../generate/choices.ts';
 import { random } from '../generate/random.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { type Reached, reachable } from './brute-force.ts';
@@ -89,44 +89,51 @@ test('with operator options, no tiny plan is refuted by brute force or rejected,
   expect(tally.proved).toBeGreaterThan(0.8 * count);
 });
 
-test('with a limit on new types, no tiny plan is refuted by brute force, and most are the best', {
-  timeout: 3_600_000,
-}, async () => {
-  const engine = createEngine(loadHighsNode);
-  const count = isLong ? 600 : 30;
-  const tally = { binding: 0, best: 0 };
-  const faults: string[] = [];
-  for (let i = 0; i < count; i++) {
-    // New types are cheap and too small for all replicas, so a mix often pays.
-    const draw = random(i);
-    const snapshot: Snapshot = {
-      nodes: ['a', 'b'].map((name) => ({
-        name,
-        pricePerHour: draw.int(5, 20),
-        allocatable: { cpu: 8, memory: 8 },
-      })),
-      workloads: ['a', 'a', 'b'].map((node, w) => ({
-        name: `w${w}`,
-        requests: { cpu: draw.int(1, 3), memory: draw.int(1, 3) },
-        replicas: { [node]: 1 },
-      })),
-    };
-    const objective =
-      i % 4 === 0 ? { kind: 'lexicographic' as const } : { kind: 'weighted' as const, alpha: '0.1' };
-    const options: Options = { ...drawnTypes(i), objective };
-    const [all, free] = [options, { ...options, typesPerGroup: undefined }].map((each) =>
-      reachable(snapshot, 'slots', each).map((one) => levelsOf(snapshot, options, one)),
-    );
-    const best = all.reduce((a, b) => (isBelow(b, a) ? b : a));
-    if (free.some((one) => isBelow(one, best))) tally.binding++;
-    for (const strategy of ['auto', ...STRATEGIES] as const) {
-      const { plan, rejected } = await solve(snapshot, { ...options, strategy }, engine, 'test');
-      if (strategy === 'auto' && valuesOf(plan, 'value')[0] === best[0]) tally.best++;
-      for (const fault of [...rejected.map(({ message }) => message), ...refuted(plan, best, all)])
-        faults.push(`${i} ${strategy}: ${fault}`);
+test.each(['types', 'capacity'])(
+  'with a limit on the %s of new nodes, no strategy claims more than brute force allows',
+  {
+    timeout: 3_600_000,
+  },
+  async (limit) => {
+    const engine = createEngine(loadHighsNode);
+    const count = isLong ? 600 : 30;
+    const tally = { binding: 0, best: 0 };
+    const faults: string[] = [];
+    for (let i = 0; i < count; i++) {
+      // New types are cheap and too small for all replicas, so a mix often pays.
+      const draw = random(i);
+      const unlimited: Snapshot = {
+        nodes: ['a', 'b'].map((name) => ({
+          name,
+          pricePerHour: draw.int(5, 20),
+          allocatable: { cpu: 8, memory: 8 },
+        })),
+        workloads: ['a', 'a', 'b'].map((node, w) => ({
+          name: `w${w}`,
+          requests: { cpu: draw.int(1, 3), memory: draw.int(1, 3) },
+          replicas: { [node]: 1 },
+        })),
+      };
+      const objective =
+        i % 4 === 0 ? { kind: 'lexicographic' as const } : { kind: 'weighted' as const, alpha: '0.1' };
+      const { openable, typesPerGroup } = drawnTypes(i);
+      const options: Options = { openable, objective, ...(limit === 'types' && { typesPerGroup }) };
+      const snapshot = limit === 'types' ? unlimited : withGroupLimit(unlimited, options, i);
+      const [all, free] = [
+        reachable(snapshot, 'slots', options),
+        reachable(unlimited, 'slots', { openable, objective }),
+      ].map((found) => found.map((one) => levelsOf(snapshot, options, one)));
+      const best = all.reduce((a, b) => (isBelow(b, a) ? b : a));
+      if (free.some((one) => isBelow(one, best))) tally.binding++;
+      for (const strategy of ['auto', ...STRATEGIES] as const) {
+        const { plan, rejected } = await solve(snapshot, { ...options, strategy }, engine, 'test');
+        if (strategy === 'auto' && valuesOf(plan, 'value')[0] === best[0]) tally.best++;
+        for (const fault of [...rejected.map(({ message }) => message), ...refuted(plan, best, all)])
+          faults.push(`${i} ${strategy}: ${fault}`);
+      }
     }
-  }
-  expect(faults).toEqual([]);
-  expect(tally.binding).toBeGreaterThan(0.2 * count);
-  expect(tally.best).toBeGreaterThan(0.9 * count);
-});
+    expect(faults).toEqual([]);
+    expect(tally.binding).toBeGreaterThan(0.2 * count);
+    expect(tally.best).toBeGreaterThan(0.9 * count);
+  },
+);

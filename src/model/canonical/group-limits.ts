@@ -1,20 +1,19 @@
 import type { Alternatives, Offer } from '../cluster-facts.ts';
 import { formatDecimal } from '../decimal.ts';
+import { limitedSizes } from '../options/group-limits.ts';
 import { NANO_EXPONENT, parseQuantity } from '../quantity.ts';
 import { byName, sortedRecord } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
+import type { OpenablePool } from '../values/node-groups.ts';
 
 /** What rule group-limit reads of the alternatives, in normal form. Undefined if none of these pools is limited. */
-export function canonicalGroupLimits(
+function canonicalGroupLimits(
   alternatives: Alternatives | undefined,
-  pools: readonly { name: string }[] = [],
+  pools: readonly OpenablePool[] = [],
 ): Required<Pick<Alternatives, 'offers' | 'limits'>> | undefined {
-  const names = new Set(pools.map(({ name }) => name));
-  const limited = new Set(alternatives?.limits?.map(({ group }) => group));
-  const offers = (alternatives?.offers ?? [])
-    .filter(({ group, pool }) => group !== undefined && limited.has(group) && names.has(pool.name))
+  const offers = [...limitedSizes(alternatives, pools)]
     .map(
-      ({ group, capacity, pool: { name } }): Offer => ({
+      ([name, { group, capacity }]): Offer => ({
         kind: 'standard',
         // The option `openable` describes the nodes, so only the pool's name counts here.
         pool: { name, count: 1, allocatable: {}, pricePerHour: '0' },
@@ -35,7 +34,7 @@ export function canonicalGroupLimits(
 export function withGroupLimits(
   { alternatives: _, ...canonical }: Snapshot,
   given: Alternatives | undefined,
-  pools: readonly { name: string }[] | undefined,
+  pools: readonly OpenablePool[] | undefined,
 ): Snapshot {
   const alternatives = canonicalGroupLimits(given, pools);
   return { ...canonical, ...(alternatives && { alternatives }) };
