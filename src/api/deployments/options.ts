@@ -6,6 +6,7 @@ import { Options } from '../../model/options.ts';
 import { readOptions } from '../../model/read-options.ts';
 import { readQuestion } from '../../model/read-question.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import { type StoredOptions, withPermittedOffers } from '../../planning/stored-options.ts';
 import { audit } from '../../store/audit.ts';
 import {
   deploymentText,
@@ -38,8 +39,10 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       responses: { 200: jsonResponse('The stored settings.', Options, EXAMPLE) },
     },
     async (context) => {
-      const { deployment } = await findDeployment(context);
-      return context.json<object>(await storedOptions(storeOf(context), deployment));
+      const known = await findDeployment(context);
+      const stored = await storedOptions(storeOf(context), known.deployment);
+      const latest = stored.permitted && (await latestSnapshot(storeOf(context), known));
+      return context.json<object>(latest ? withPermittedOffers(latest, stored) : stored);
     },
   );
 
@@ -70,7 +73,7 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
 export async function storedOptions(
   store: TenantStore,
   { id, options }: Pick<StoredDeployment, 'id' | 'options'>,
-): Promise<Options> {
+): Promise<StoredOptions> {
   return JSON.parse((options && (await deploymentText(store, id, options))) ?? '{}');
 }
 
@@ -79,7 +82,7 @@ export async function saveOptions(
   context: Context<AppEnv>,
   service: Service,
   deployment: { id: string; name: string },
-  options: Options,
+  options: StoredOptions,
 ): Promise<[Statement, ...Statement[]]> {
   const store = storeOf(context);
   const json = JSON.stringify(options);
