@@ -1,10 +1,13 @@
 /** `npm run openapi`: writes openapi/openapi.json from the routes, and the settings file's schema; with --check it only says whether they are stale. --exact prints the exact document. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { describeApi, describeExactApi } from '../src/api/openapi/document.ts';
 import { createApp } from '../src/app.ts';
-import { SettingsFile } from '../src/planning/settings/definition.ts';
+import { SettingsFile, USAGE_SOURCES } from '../src/planning/settings/definition.ts';
+import { withShortForms } from '../src/planning/settings/short-forms.ts';
+import { settingsPage } from './settings-page.ts';
 
 /** The text of openapi/openapi.json, generated from the current routes. */
 export function openapiText(kind: 'portable' | 'exact' = 'portable'): string {
@@ -29,7 +32,12 @@ export function openapiText(kind: 'portable' | 'exact' = 'portable'): string {
 }
 
 function settingsSchemaText(): string {
-  return `${JSON.stringify({ ...z.toJSONSchema(SettingsFile, { target: 'draft-7' }), title: 'Restow settings' }, null, 2)}\n`;
+  const written = withShortForms(SettingsFile).extend({
+    usage: z.union([SettingsFile.shape.usage, z.enum(USAGE_SOURCES)]).optional(),
+    usageWindow: z.string().optional(),
+    usageSelector: z.string().optional(),
+  });
+  return `${JSON.stringify({ ...z.toJSONSchema(written, { target: 'draft-7' }), title: 'Restow settings' }, null, 2)}\n`;
 }
 
 if (import.meta.main && process.argv.includes('--exact')) process.stdout.write(openapiText('exact'));
@@ -37,6 +45,7 @@ else if (import.meta.main)
   for (const [name, text] of Object.entries({
     'openapi/openapi.json': openapiText(),
     'openapi/settings.schema.json': settingsSchemaText(),
+    'docs/reference/all-settings.md': settingsPage(),
   })) {
     const file = join(import.meta.dirname, '..', name);
     if (!process.argv.includes('--check')) writeFileSync(file, text);

@@ -1,15 +1,17 @@
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
+import { isRecord } from '../../src/input/record.ts';
 import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
-import { ErrorList, type FoundError } from '../../src/model/input/error-list.ts';
+import { ErrorList, type FoundError, place } from '../../src/model/input/error-list.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
 import { Budgets } from '../../src/model/options/budgets.ts';
 import { MinimumSaving } from '../../src/model/options/minimum-saving.ts';
 import { Options } from '../../src/model/options.ts';
 import { PlainName } from '../../src/model/values/names.ts';
-import { briefly, overridden, type Split, splitOptions } from '../../src/planning/settings/combine.ts';
+import { overridden, type Split, splitOptions } from '../../src/planning/settings/combine.ts';
 import { PlanningSettings, USAGE_SOURCES } from '../../src/planning/settings/definition.ts';
+import { expandShortForms } from '../../src/planning/settings/short-forms.ts';
 import { parseDays } from '../../src/planning/settings/text.ts';
 import { FILTERING, filters, type RunPolicy } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
@@ -149,14 +151,16 @@ const DRAIN_BESIDE_AUTOSCALER_MS = 30_000;
 
 /** @throws Failure that names all errors, each with its place */
 function readConfig(file: string): { config: Config; settings: Split<PlanningSettings> } {
-  const given = readFile(file);
-  const errors = new ErrorList();
+  const written = readFile(file);
+  const [errors, inPlanning] = [new ErrorList(), new ErrorList(['planning'])];
+  const given = isRecord(written)
+    ? { ...written, planning: expandShortForms(written['planning'], inPlanning) }
+    : written;
   check(given, [], errors);
   for (const error of errors.found) error.message = withAdvice(error);
-  const inPlanning = new ErrorList(['planning']);
   const settings = splitOptions((errors.total === 0 && (given as Config).planning) || {}, inPlanning);
   if (errors.total + inPlanning.total > 0)
-    throw new Failure(errorText(file, inDocumentOrder(given, '', [errors, inPlanning])), 2);
+    throw new Failure(errorText(file, inDocumentOrder(written, '', [errors, inPlanning])), 2);
   return { config: given as Config, settings };
 }
 
@@ -256,16 +260,14 @@ function optionsOfPolicy(policy: Config['policy']): Options {
 }
 
 /** Says where a setting belongs that stands in the wrong part. */
-function withAdvice({ path: [part, name = part], code, message }: FoundError): string {
+function withAdvice({ path, code, message }: FoundError): string {
+  const [part, name = part] = path;
   if (code !== 'unknown-field') return message;
   if (part !== 'planning' && name in PlanningSettings.shape)
-    return message.replace(/unknown field.*/, 'this is a planning setting: put it under "planning"');
+    return `${place(path)}this is a planning setting: put it under "planning"`;
   if (part === 'planning' && name in Config.shape)
-    return message.replace(
-      /unknown field.*/,
-      `put it beside "planning"${name === 'prices' ? ', as pricesFile' : ''}`,
-    );
-  return part === 'planning' ? briefly(message) : message;
+    return `${place(path)}put it beside "planning"${name === 'prices' ? ', as pricesFile' : ''}`;
+  return message;
 }
 
 function conflictsOf({ mode, service, catalog, open, emptied, usage, prometheus, policy }: Config): string[] {

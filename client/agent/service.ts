@@ -64,6 +64,7 @@ export class Service {
     const both = (a: readonly string[] = [], b: readonly string[] = []) => [...new Set([...a, ...b])];
     const isUndrained = (name: string): boolean => !stored.drain?.nodes.includes(name);
     const excluded = both(own.exclude?.nodes?.filter(isUndrained), stored.exclude?.nodes);
+    const namespaces = both(own.exclude?.namespaces, stored.exclude?.namespaces);
     const options: Options = {
       ...own,
       ...stored,
@@ -74,6 +75,7 @@ export class Service {
       exclude: {
         ...(excluded.length > 0 && { nodes: excluded }),
         workloads: both(own.exclude?.workloads, stored.exclude?.workloads),
+        ...(namespaces.length > 0 && { namespaces }),
       },
     };
     return ((await this.#ask('POST', '/plans', { body: { options } })) as Listed).id;

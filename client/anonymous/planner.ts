@@ -4,6 +4,7 @@ import type { Move, Plan, PlanClaim } from '../../src/model/plan.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
 import type { Planner, RequestBody } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
+import { InvalidRequest } from '../terminal/input-errors.ts';
 import { sparingCommitments } from './commitments.ts';
 import { fields, type Rename, same } from './fields.ts';
 import { keepPseudonyms, revealed } from './pseudonyms.ts';
@@ -12,7 +13,7 @@ import { anonymized, nodeCopy, renamedWorkload } from './snapshot.ts';
 
 /** The options that name nodes or workloads. */
 const CHOICES = ['include', 'exclude', 'keep', 'drain', 'reserve'] as const;
-type Choice = { readonly nodes?: readonly string[]; readonly workloads?: readonly string[] };
+type Choice = { readonly [List in 'nodes' | 'workloads' | 'namespaces']?: readonly string[] };
 
 /** Wraps a planner so that it sees only pseudonyms. Real names are restored in its answers and messages. */
 export function anonymous(planner: Planner): Planner {
@@ -29,6 +30,8 @@ export function anonymous(planner: Planner): Planner {
     try {
       return revealed(await answer(body));
     } catch (error) {
+      if (error instanceof InvalidRequest)
+        throw new InvalidRequest((nameOf) => revealed(error.worded(nameOf)), error.exitCode);
       if (!(error instanceof Failure)) throw error;
       throw new Failure(revealed(error.message), error.exitCode);
     }
@@ -67,13 +70,14 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
   const named = CHOICES.flatMap((option) => {
     const choice = (options as Partial<Record<(typeof CHOICES)[number], Choice | 'none'>>)[option];
     if (choice === undefined || choice === 'none') return [];
-    const { nodes, workloads } = choice;
+    const { nodes, workloads, namespaces } = choice;
     return [
       [
         option,
         {
           ...choice,
           ...(nodes && { nodes: nodes.map((name) => rename('node', name)) }),
+          ...(namespaces && { namespaces: namespaces.map((name) => rename('namespace', name)) }),
           ...(workloads && { workloads: workloads.map((ref) => renamedWorkload(rename, ref)) }),
         },
       ],

@@ -26,6 +26,7 @@ import { withTrafficPrices } from '../../src/planning/traffic-prices.ts';
 import { readClusterFiles } from '../input/cluster-files.ts';
 import { readDocument } from '../input/files.ts';
 import { readPriceFile } from '../prices/file.ts';
+import { commandText, connectionOf } from '../terminal/command-line.ts';
 import { Failure } from '../terminal/failure.ts';
 import { type FlagValues, flagHelp, oneOf, UsageError, valueFlag } from '../terminal/flags.ts';
 import { errorText, objectErrorText } from '../terminal/input-errors.ts';
@@ -168,10 +169,11 @@ export async function seenForPlanning(
 }
 
 /** Objects without a Node or a running pod are more likely manifests than a dump. */
-function addHint({ list }: ObjectSet, { files = [] }: ClusterValues): string {
+function addHint({ list }: ObjectSet, values: ClusterValues & { readonly config?: string }): string {
+  const { files = [], config } = values;
   if (list.items.some(({ kind, status }) => kind === 'Node' || (kind === 'Pod' && status))) return '';
   const file = files.length === 1 ? files[0] : 'FILE';
-  return `\nTo ask whether these manifests fit your cluster:\n  restow plan --add ${file}`;
+  return `\nTo ask whether these manifests fit your cluster:\n  ${commandText(['restow', 'plan'], { add: file, ...connectionOf(values), config })}`;
 }
 
 /** Lists a cluster's objects, node groups and usage, and prepares them for planning. @throws Failure */

@@ -29,6 +29,7 @@ import { driftLines, type Preflight, preflight } from '../execute/plan/preflight
 import { runSpecOf } from '../execute/plan/run-spec.ts';
 import { savingText } from '../execute/plan/saving.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
+import { commandText, connectionOf } from '../terminal/command-line.ts';
 import { type Caution, difference } from '../terminal/difference.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
@@ -53,7 +54,7 @@ const FLAGS = {
 /** What Karpenter forbids or will do may have changed since the plan was made. */
 const KARPENTER_WARNINGS = ['pool-budget', 'pool-frozen', 'node-replaced'];
 
-const NOT_INSTALLED = `Restow is not installed in this cluster: the namespace ${NAMESPACE} does not exist. An administrator must first run\n  kubectl restow install --user NAME`;
+const NOT_INSTALLED = `Restow is not installed in this cluster: the namespace ${NAMESPACE} does not exist. An administrator must first run`;
 
 export const apply: Command = {
   summary: 'Apply a plan, slot by slot',
@@ -127,7 +128,10 @@ ${EXECUTION_HELP}`,
     );
     if (dryRun === 'client') return repaired.skipped.size > 0 ? 1 : 0;
     if (plan.slots.length === 0 && idleNodes(approval, terms).length === 0) return 0;
-    if (!isInstalled(collected)) throw new Failure(NOT_INSTALLED);
+    if (!isInstalled(collected))
+      throw new Failure(
+        `${NOT_INSTALLED}\n  ${commandText(['kubectl', 'restow', 'install'], { user: 'NAME', ...connectionOf(values) })}`,
+      );
     if (dryRun === 'server') {
       await Journal.begin(kube.dryRun(), runSpec, { run: 'dry-run', epoch: 0, slot: 0 });
       if (repaired.rejections.length > 0) return 1;

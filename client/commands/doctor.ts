@@ -2,12 +2,13 @@ import { Kube } from '../cluster/kube.ts';
 import { CLUSTER_FLAGS, CLUSTER_HELP, pricesOf, sayCluster, seen } from '../cluster/source.ts';
 import { diagnose } from '../doctor/diagnose.ts';
 import { examine } from '../doctor/examine.ts';
+import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { findingsTable } from '../terminal/findings-table.ts';
-import { readFlags } from '../terminal/flags.ts';
+import { flagHelp, readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
 import type { Command } from './command.ts';
 
-const FLAGS = { ...CLUSTER_FLAGS, ...OUTPUT_FLAGS } as const;
+const FLAGS = { ...CONFIG_FLAGS, ...CLUSTER_FLAGS, ...OUTPUT_FLAGS } as const;
 
 export const doctor: Command = {
   summary: 'Find what would block a plan, and how to fix it',
@@ -16,11 +17,12 @@ export const doctor: Command = {
 Checks permissions, the Kubernetes version, the installation, pinned pods and other controllers. Changes nothing.
 Exit code 1 when no plan can be made or applied.
 
+${flagHelp(CONFIG_FLAGS)}
 ${CLUSTER_HELP}
 ${OUTPUT_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
-    const { values } = readFlags(argv, FLAGS);
+    const values = withConfiguredPrices(readFlags(argv, FLAGS).values);
     const format = formatOf(values);
     const kube = values.objects === undefined ? new Kube(values) : undefined;
     if (kube) sayCluster(kube, terminal);

@@ -17,6 +17,7 @@ import {
 } from '../install/apply.ts';
 import { type Manifest, manifests, type Subject } from '../install/manifests.ts';
 import { workloads } from '../install/workloads.ts';
+import { type Arguments, commandText, connectionOf } from '../terminal/command-line.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
 import { labelled, widthOf } from '../terminal/layout.ts';
@@ -40,13 +41,12 @@ const HELP = `  --dry-run            print the objects and change nothing
   -y, --yes            skip the confirmation prompt
   --kubeconfig FILE, --context NAME  as in kubectl`;
 
-const NEXT = `
-Next: save a plan and apply it:
-  restow plan --out plan.json
-  restow apply plan.json`;
-const NEXT_WITH_AGENT = `
-Next: see what the agent does:
-  restow status`;
+function nextAfter(connection: Arguments, hasAgent: boolean): string {
+  const line = (...words: string[]): string => `  ${commandText(['restow', ...words], connection)}`;
+  return hasAgent
+    ? `\nNext: see what the agent does:\n${line('status')}`
+    : `\nNext: save a plan and apply it:\n${line('plan', '--out', 'plan.json')}\n${line('apply', 'plan.json')}`;
+}
 
 export const install: Command = {
   summary: 'Install the roles and the admission policy that apply needs',
@@ -94,7 +94,7 @@ ${HELP}`,
       say(
         'No sweeper is running, so Deployments move by adoption and StatefulSets by eviction. To start one: install --image IMAGE, or kubectl restow sweep --every 10',
       );
-    terminal.say(agent ? NEXT_WITH_AGENT : NEXT);
+    terminal.say(nextAfter(connectionOf(values), agent !== undefined));
     return 0;
   },
 };

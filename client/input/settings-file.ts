@@ -1,11 +1,13 @@
 /** `--config`: a settings file supplies the flags that are not given. */
+
 import { dirname, isAbsolute, join } from 'node:path';
+import { recordAt } from '../../src/input/record.ts';
 import type { Options } from '../../src/model/options.ts';
 import { readSettingsFile } from '../../src/planning/settings/combine.ts';
+import { flagName } from '../../src/planning/settings/flags.ts';
 import { Failure } from '../terminal/failure.ts';
 import { valueFlag } from '../terminal/flags.ts';
 import { errorText } from '../terminal/input-errors.ts';
-import { flagName } from '../terminal/question-arguments.ts';
 import { readDocument } from './files.ts';
 
 export const CONFIG_FLAGS = {
@@ -30,7 +32,10 @@ export interface Configured {
 export function withConfig<Values extends Sources>(values: Values): Values & Sources & Configured {
   const { config: file } = values;
   if (file === undefined) return values;
-  const read = readSettingsFile(readDocument(file));
+  const document = readDocument(file);
+  // A path in `from` is read like the flag's, so it is no option yet.
+  const { from, ...settings } = recordAt(document);
+  const read = readSettingsFile(typeof from === 'string' ? settings : document);
   if ('errors' in read) throw new Failure(errorText(file, read), 2);
   const { $schema: _, options, prices, catalog, network, usage = {}, unpin, offer, ...others } = read;
   const path = (name: string | undefined): string | undefined =>
@@ -40,6 +45,7 @@ export function withConfig<Values extends Sources>(values: Values): Values & Sou
     prices: path(prices),
     catalog: typeof catalog === 'string' ? path(catalog) : catalog ? '' : undefined,
     network: path(network),
+    from: typeof from === 'string' ? path(from) : undefined,
     usage: usage.source,
     'usage-window': usage.window,
     'usage-selector': usage.selector,

@@ -8,7 +8,7 @@ import { createEngine } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { Failure } from '../terminal/failure.ts';
-import { errorText } from '../terminal/input-errors.ts';
+import { invalidRequest } from '../terminal/input-errors.ts';
 import type { OnProgress, Planner } from './types.ts';
 
 /** The solver in this process. What a plan does not need loads later, so that the first figure comes sooner. */
@@ -53,7 +53,7 @@ export async function planValid({ snapshot, options }: PlanRequest, onProgress?:
 }
 
 function valid<T extends object>(read: T | InputErrors): T {
-  if ('errors' in read) throw new Failure(errorText('the request', read), 2);
+  if ('errors' in read) throw invalidRequest(read);
   return read;
 }
 

@@ -2,7 +2,8 @@ import type { CheckAnswer } from '../../src/model/check/answer.ts';
 import { errorLine } from '../../src/model/input/error-list.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
-import { Failure, unreachable } from '../terminal/failure.ts';
+import { unreachable } from '../terminal/failure.ts';
+import { InvalidRequest } from '../terminal/input-errors.ts';
 import type { Planner } from './types.ts';
 
 /** RFC 9457, with the errors of an input. */
@@ -28,9 +29,13 @@ export function service(url: string, key: string | undefined): Planner {
     });
     if (response.ok) return (await response.json()) as T;
     const problem = (await response.json().catch(() => ({}))) as Problem;
-    const lines = (problem.errors ?? []).map((error) => `  ${errorLine(error)}`);
+    const lines = (nameOf?: (pointer: string) => string) =>
+      (problem.errors ?? []).map((error) => `  ${errorLine(error, nameOf?.(error.pointer))}`);
     const said = problem.detail ?? problem.title ?? `status ${response.status}`;
-    throw new Failure([`${target.host}: ${said}`, ...lines].join('\n'), response.status === 422 ? 2 : 1);
+    throw new InvalidRequest(
+      (nameOf) => [`${target.host}: ${said}`, ...lines(nameOf)].join('\n'),
+      response.status === 422 ? 2 : 1,
+    );
   };
   return {
     plan: (asked) => ask<Plan>('v1/plans', asked),

@@ -1,36 +1,71 @@
 import { runMessage } from '../../src/planning/report/advice.ts';
 import type { Report } from '../../src/planning/report/format.ts';
-import { withoutCredentials } from '../cluster/prometheus.ts';
-import { pricesFileOf } from '../input/settings-file.ts';
+import { pricesFileOf, withConfig } from '../input/settings-file.ts';
+import { type Arguments, commandWords, connectionOf } from '../terminal/command-line.ts';
+import { readFlags } from '../terminal/flags.ts';
 import { labelled, shellCommand } from '../terminal/layout.ts';
 import type { PlanValues } from './arguments.ts';
+import { readPlanFlags } from './arguments.ts';
+
+const FROM_CLUSTER = { files: [], objects: undefined };
+const DEPLOYED = {
+  ...FROM_CLUSTER,
+  add: undefined,
+  'add-namespace': undefined,
+  'accept-uncounted': undefined,
+};
+/** The flags that the next plan must not repeat, by the kind of advice. */
+const DROPPED: Partial<Record<Report['next']['action'], Arguments>> = {
+  'plan-cluster': FROM_CLUSTER,
+  deploy: DEPLOYED,
+  // With --right-size, the patches would hold every possible change instead of the needed ones.
+  patch: { 'right-size': undefined },
+};
+/** These ask for a saving, and contradict `--make-room`. */
+const OF_SAVINGS = { 'minimum-saving': undefined, strategy: undefined, 'saving-curve': undefined };
 
 /** The report's next command, completed with the arguments of this run. @param values without the settings file's */
-export function nextCommands(
-  argv: readonly string[],
-  values: PlanValues,
-  report: Report,
-  width: number,
-): string {
-  const { next } = report;
-  const text = (message: string, ...commands: string[][]): string =>
-    `${[labelled('Next:', `${message}:`, width, 6), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
-  const words = next.command.split(' ');
-  if (next.action === 'plan-cluster' || next.action === 'deploy') return text(next.message, words);
-  // URLs may carry passwords.
-  const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/\w+:\/\/.*/s, withoutCredentials))];
-  // With --right-size, the patches would hold every possible change instead of the needed ones.
-  if (next.action === 'patch')
-    return text(next.message, [...again.filter((arg) => arg !== '--right-size'), ...words.slice(2)]);
-  if (next.action === 'save-plan' && values.out !== undefined)
-    return `${labelled('Next:', `${runMessage('save-plan', report, true)}.`, width, 6)}\n`;
-  if (next.action !== 'apply') return text(next.message, [...again, ...words.slice(2)]);
-  const source = { ...values, prices: pricesFileOf(values) };
-  const shared = (['kubeconfig', 'context', 'config', 'prices', 'network'] as const).flatMap((flag) =>
-    source[flag] === undefined ? [] : [`--${flag}`, source[flag]],
-  );
-  const apply = ['restow', 'apply', values.out ?? 'plan.json', ...shared, ...words.slice(3)];
+export function nextCommands(values: PlanValues, report: Report, width: number): string {
+  const { action, message, command } = report.next;
+  const text = (advice: string, ...commands: string[][]): string =>
+    `${[labelled('Next:', advice + (commands.length > 0 ? ':' : '.'), width, 6), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
+  const words = command.split(' ');
+  const plan = (changes: Arguments): string[] =>
+    commandWords(['restow', 'plan'], { ...values, ...DROPPED[action], ...changes });
+  if (command === '') return text(message);
+  if (words[0] === 'kubectl') return text(message, commandWords(words, connectionOf(values)));
+  if (action === 'save-plan' && values.out !== undefined) return text(runMessage('save-plan', report, true));
+  if (action !== 'apply') return text(message, plan(changesOf(words.slice(2), values)));
+  const { out = 'plan.json', config, network } = values;
+  const { open, emptied } = readFlags(words.slice(2), {
+    open: { type: 'string' },
+    emptied: { type: 'string' },
+  }).values;
+  const apply = commandWords(['restow', 'apply'], {
+    files: [out],
+    ...connectionOf(values),
+    config,
+    // Where the settings file names prices, a catalog does not price the running nodes.
+    prices:
+      values.prices ?? (pricesFileOf(withConfig(values)) === values.catalog ? values.catalog : undefined),
+    network,
+    open,
+    emptied: values.emptied ?? emptied,
+  });
   return values.out === undefined
-    ? text(next.message, [...again, '--out', 'plan.json'], apply)
+    ? text(message, plan({ out }), apply)
     : text(runMessage('apply', report, true), apply);
+}
+
+/** Advised flags replace the user's, except for the files that the user has named. */
+function changesOf(words: readonly string[], own: PlanValues): Arguments {
+  const { files: _, ...advised } = readPlanFlags(words);
+  return {
+    ...advised,
+    ...(advised['make-room'] && OF_SAVINGS),
+    // The flag replaces the list of the settings file, so it repeats that.
+    ...(advised.unpin && { unpin: [...(withConfig(own).unpin ?? []), ...advised.unpin] }),
+    catalog: own.catalog ?? advised.catalog,
+    out: own.out ?? advised.out,
+  };
 }

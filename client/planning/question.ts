@@ -1,3 +1,4 @@
+import { recordAt } from '../../src/input/record.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { ReportWarning } from '../../src/planning/report/format.ts';
@@ -50,7 +51,10 @@ export function questionOf(values: Values, { snapshot, options: inFile }: Cluste
   const options: Record<string, unknown> = { ...inFile, ...chosenOptions(values) };
   const { namespace } = values;
   if (namespace === undefined) return { snapshot, options };
-  if (options['include'] !== undefined) throw new Failure('--namespace conflicts with --include-…', 2);
+  // The flag overrides the namespaces of a settings file.
+  const { namespaces: _, ...included } = recordAt(options, 'include');
+  if (Object.keys(included).length > 0 || values['include-namespaces'] !== undefined)
+    throw new Failure('--namespace conflicts with --include-…', 2);
   return { snapshot, options: { ...options, include: { workloads: within(snapshot, namespace) } } };
 }
 

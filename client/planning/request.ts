@@ -9,7 +9,7 @@ import { withRemover } from '../execute/nodes/removers.ts';
 import { pricesFileOf } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';
 import { oneOf, UsageError } from '../terminal/flags.ts';
-import { errorText } from '../terminal/input-errors.ts';
+import { invalidRequest } from '../terminal/input-errors.ts';
 import { withFlagNames } from '../terminal/question-arguments.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { PlanValues } from './arguments.ts';
@@ -55,7 +55,7 @@ export async function readRequest(
   if (values.output === 'html') options['savingCurve'] ??= true;
   // The planner reports invalid options, but the permissions can be added only to well-formed ones.
   const read = Options.safeParse(options).success ? undefined : readQuestion({ snapshot, options });
-  if (read && 'errors' in read) throw new Failure(withFlagNames(errorText('the request', read), values), 2);
+  if (read && 'errors' in read) throw withFlagNames(invalidRequest(read), values);
   const { catalog, spot, arm, unpin } = values;
   return withPermissions(
     { snapshot, options: options as Options },

@@ -1,20 +1,33 @@
 import { errorLine } from '../../src/model/input/error-list.ts';
 import type { InputErrors } from '../../src/model/input-error.ts';
 import { counted } from '../../src/model/values/counted.ts';
+import { Failure } from './failure.ts';
+
+/** What to call the place that a JSON pointer names. */
+type PlaceName = (pointer: string) => string;
+
+/** The errors of a plan request. A command that knows where the options came from words them again. */
+export class InvalidRequest extends Failure {
+  readonly worded: (nameOf?: PlaceName) => string;
+
+  constructor(worded: InvalidRequest['worded'], exitCode: 1 | 2 = 2) {
+    super(worded(), exitCode);
+    this.worded = worded;
+  }
+}
+
+export function invalidRequest(errors: InputErrors): InvalidRequest {
+  return new InvalidRequest((nameOf) => errorText('the request', errors, nameOf));
+}
 
 /** All errors of an input, each with its place. @param file where it came from */
-export function errorText(file: string, { errors, total }: InputErrors): string {
-  const lines = errors.map((error) => `  ${errorLine(error)} [${error.code}]`);
+export function errorText(file: string, { errors, total }: InputErrors, nameOf?: PlaceName): string {
+  const lines = errors.map((error) => `  ${errorLine(error, nameOf?.(error.pointer))} [${error.code}]`);
   const rest = total > errors.length ? [`  and ${total - errors.length} more`] : [];
   return [`${file}: ${counted(total, 'errors')}`, ...lines, ...rest].join('\n');
 }
 
 /** Errors in Kubernetes objects. Their messages name the object; its index in the merged list would mislead. */
-export function objectErrorText(file: string, { errors, total }: InputErrors): string {
-  const relative = errors.map(({ pointer, message, code }) => ({
-    code,
-    pointer: pointer.replace(/^\/objects(\/items\/\d+)?/, ''),
-    message: message.replace(/^objects\S*: /, ''),
-  }));
-  return errorText(file, { errors: relative, total });
+export function objectErrorText(file: string, errors: InputErrors): string {
+  return errorText(file, errors, (pointer) => pointer.replace(/^\/objects(\/items\/\d+)?/, ''));
 }

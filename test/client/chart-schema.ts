@@ -1,6 +1,8 @@
 /** The chart's values.schema.json. It refuses only what would keep the agent from starting. */
+
 import { z } from 'zod';
 import { Config } from '../../client/agent/config.ts';
+import { withShortForms } from '../../src/planning/settings/short-forms.ts';
 
 const DURATION = /^([0-9.]+(ns|us|µs|ms|s|m|h|d))+$/;
 /** These stand in for refinements, which JSON Schema cannot express. */
@@ -20,7 +22,7 @@ export const PATTERNS: Record<string, RegExp> = {
 const { $schema, definitions, properties } = z.toJSONSchema(
   z.object({
     policy: Config.shape.policy.extend({ namespaces: z.any().optional(), adopt: z.any().optional() }),
-    planning: Config.shape.planning,
+    planning: withShortForms(Config.shape.planning.unwrap()).optional(),
   }),
   {
     target: 'draft-7',

@@ -1,8 +1,8 @@
+import { flagName } from '../../../src/planning/settings/flags.ts';
 import { type DrawnWorkload, drawWorkload } from '../../../src/workloads/draw-workload.ts';
 import { INSTANCE_TYPE_NAMES } from '../../../src/workloads/instance-types.ts';
 import type { ApplicationsRequest, PlantedRequest } from '../../../src/workloads/request.ts';
 import { readFlags, UsageError } from '../../terminal/flags.ts';
-import { flagName } from '../../terminal/question-arguments.ts';
 import { type Command, print } from '../command.ts';
 
 export const WORKLOAD_HELP = `kubectl restow workload [options]

@@ -45,12 +45,15 @@ export function place(path: Path): string {
  * An error as `POINTER: cause`. Most messages begin with their place, for readers who see no pointer; that
  * prefix is dropped. It may be relative to a part of the input.
  */
-export function errorLine({ pointer, message }: Pick<InputError, 'pointer' | 'message'>): string {
+export function errorLine(
+  { pointer, message }: Pick<InputError, 'pointer' | 'message'>,
+  name = pointer,
+): string {
   const steps = pointer
     .split('/')
     .map((step) => (/^\d+$/.test(step) ? Number(step) : step.replaceAll('~1', '/').replaceAll('~0', '~')));
   const places = steps.map((_, index) => place(steps.slice(index + 1)));
-  return `${pointer || '(root)'}: ${message.slice(places.find((prefix) => message.startsWith(prefix))?.length)}`;
+  return `${name || '(root)'}: ${message.slice(places.find((prefix) => message.startsWith(prefix))?.length)}`;
 }
 
 /** A value in a message, cut to what a line can take. */

@@ -25,6 +25,7 @@ export function unknownNames(
   }
   const workloads = workloadsOf(snapshot);
   if (isWhole(snapshot, 'workloads', workloads)) {
+    unknownNamespaces({ include, exclude }, errors, workloads);
     const known = new Set(workloads.map(keyOf));
     for (const [key, list = []] of Object.entries({
       include: include?.workloads,
@@ -36,6 +37,22 @@ export function unknownNames(
       }
     }
   }
+}
+
+function unknownNamespaces(
+  options: Pick<Options, 'include' | 'exclude'>,
+  errors: ErrorList,
+  workloads: readonly unknown[],
+): void {
+  const known = new Set(workloads.map((workload) => text(workload, 'namespace') ?? 'default'));
+  for (const [key, { namespaces = [] } = {}] of Object.entries(options))
+    for (const [i, name] of namespaces.entries())
+      if (!known.has(name))
+        errors.add(
+          [key, 'namespaces', i],
+          'unknown-workload',
+          () => `no workloads in namespace ${show(name)}`,
+        );
 }
 
 /** Pool names must be unique. */

@@ -75,12 +75,16 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return kindOf(value) === 'object';
 }
 
+/** A suggestion would be lost in a longer list of valid fields. */
+const MOST_LISTED = 36;
+
 /** Names the valid fields, and suggests the nearest one that `object` lacks. */
 export function unknownFieldText(key: string, fields: readonly string[], object: object): string {
   const meant = nearestName(
     key,
     fields.filter((name) => !Object.hasOwn(object, name)),
   );
+  if (meant && fields.length > MOST_LISTED) return `unknown field (did you mean ${meant}?)`;
   return `unknown field${meant ? ` (did you mean ${meant}?)` : ''}; valid fields are ${fields.join(', ')}`;
 }
 

@@ -37,6 +37,7 @@ export function withDefaults(snapshot: Snapshot, given: Options): Options {
     ...(untouched.size > 0 && { keep: { nodes: [...new Set(keep?.nodes).union(untouched)] } }),
     ...(untouched.size + unmovable.size > 0 && {
       exclude: {
+        ...exclude,
         nodes: [...new Set(exclude?.nodes).union(untouched)],
         workloads: [...new Set(exclude?.workloads).union(unmovable)],
       },

@@ -2,17 +2,19 @@ import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { byName } from '../replicas/placement.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
-import { NodeName, WorkloadRef } from '../values/names.ts';
+import { NodeName, PlainName, WorkloadRef } from '../values/names.ts';
 
 /** The options that include or exclude nodes and workloads (rule excluded). */
 
 const nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes }).optional();
 const workloads = z.array(WorkloadRef).meta({ maxItems: LIMITS.workloads }).optional();
+const namespaces = z.array(PlainName).meta({ maxItems: LIMITS.workloads }).optional();
 
 export const Exclusion = z
   .strictObject({
     nodes: nodes.describe('Nodes that no replica moves to or from.'),
     workloads: workloads.describe('Workloads whose replicas do not move.'),
+    namespaces: namespaces.describe('Adds all workloads of these namespaces to `workloads`.'),
   })
   .meta({
     id: 'Exclusion',
@@ -24,6 +26,7 @@ export const Inclusion = z
   .strictObject({
     nodes: nodes.describe('Replicas move only to and from these nodes of the snapshot. Default: all nodes.'),
     workloads: workloads.describe('Only replicas of these workloads move. Default: all workloads.'),
+    namespaces: namespaces.describe('Adds all workloads of these namespaces to `workloads`.'),
   })
   .meta({
     id: 'Inclusion',
@@ -51,10 +54,20 @@ export function resolveExclusion(
     nodes: without(() => snapshot.nodes.map(({ name }) => name), include.nodes, exclude.nodes),
     workloads: without(
       () => snapshot.workloads.map(workloadKey),
-      include.workloads?.map((ref) => refKey(ref)),
-      exclude.workloads?.map((ref) => refKey(ref)),
+      namedWorkloads(snapshot, include),
+      namedWorkloads(snapshot, exclude),
     ),
   };
+}
+
+function namedWorkloads(snapshot: Snapshot, names: z.infer<typeof Exclusion>): string[] | undefined {
+  const listed = names.workloads?.map((ref) => refKey(ref));
+  if (!names.namespaces) return listed;
+  const chosen = new Set(names.namespaces);
+  return snapshot.workloads
+    .filter(({ namespace = 'default' }) => chosen.has(namespace))
+    .map(workloadKey)
+    .concat(listed ?? []);
 }
 
 function without(

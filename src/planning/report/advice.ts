@@ -1,5 +1,6 @@
 /** The first line of a report, and what to do next. */
 
+import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
@@ -269,11 +270,27 @@ function nextForMoves(
       message: runMessage('save-plan', { plan, steps }),
       command: 'restow plan --out plan.json',
     };
-  const open = plan.opened?.length ? ` --open ${isKarpenter(plan) ? 'karpenter' : 'COMMAND'}` : '';
+  return nextToApply({ plan, steps }, snapshot);
+}
+
+function nextToApply({ plan, steps }: Pick<Report, 'plan' | 'steps'>, { nodes }: Snapshot): Next {
+  const names = new Set(nodesToRemove(plan));
+  const removed = nodes.filter(({ name }) => names.has(name));
+  if (plan.slots.length === 0 && removed.every(({ unschedulable }) => unschedulable))
+    return {
+      action: 'remove-nodes',
+      message:
+        "the nodes to remove are empty and cordoned already. Remove their machines with your cloud's tools, unless an autoscaler does",
+      command: '',
+    };
+  const opener = plan.opened?.length ? (isKarpenter(plan) ? 'karpenter' : 'COMMAND') : undefined;
+  // New nodes only raise the bill until the old ones go.
+  const isReplacing =
+    opener === 'karpenter' && removed.length > 0 && removed.every(({ labels = {} }) => NODE_POOL in labels);
   return {
     action: 'apply',
     message: runMessage('apply', { plan, steps }),
-    command: `restow apply plan.json${open}`,
+    command: `restow apply plan.json${opener ? ` --open ${opener}` : ''}${isReplacing ? ' --emptied karpenter' : ''}`,
   };
 }
 

@@ -1,4 +1,5 @@
 /** Validates settings, and combines those from several places. */
+
 import { isRecord, type JsonRecord } from '../../input/record.ts';
 import { AMOUNT_RULES } from '../../model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../model/input/document-order.ts';
@@ -7,8 +8,9 @@ import { structureOf } from '../../model/input/structure.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { Options } from '../../model/options.ts';
 import { type PlanningSettings, SettingsFile } from './definition.ts';
+import { expandShortForms, withShortNames } from './short-forms.ts';
 
-const checkFile = structureOf(SettingsFile, AMOUNT_RULES);
+const checkFile = structureOf(withShortNames(SettingsFile), AMOUNT_RULES);
 
 /** Settings with all options in one place. */
 export type Split<Settings> = Omit<Settings, keyof Options | 'alpha' | 'options'> & { options: Options };
@@ -17,15 +19,19 @@ export type Split<Settings> = Omit<Settings, keyof Options | 'alpha' | 'options'
 export function readSettingsFile(document: unknown): Split<SettingsFile> | InputErrors {
   const file = document ?? {};
   const errors = new ErrorList();
-  checkFile(file, [], errors);
-  for (const error of errors.found) error.message = briefly(error.message);
-  const settings = errors.total === 0 ? splitOptions(file as SettingsFile, errors) : undefined;
+  const full = expandShortForms(withUsageFields(file), errors);
+  checkFile(full, [], errors);
+  const settings = errors.total === 0 ? splitOptions(full as SettingsFile, errors) : undefined;
   return settings && errors.total === 0 ? settings : inDocumentOrder(file, '', [errors]);
 }
 
-/** An error that suggests a name, without the list of fifty others in which it would be lost. */
-export function briefly(message: string): string {
-  return message.replace(/(\?\)); valid fields .*/, '$1');
+/** Gathers the short forms `usage: none`, `usageWindow` and `usageSelector` under `usage`. */
+function withUsageFields(file: unknown): unknown {
+  if (!isRecord(file)) return file;
+  const { usage = {}, usageWindow: window, usageSelector: selector, ...others } = file;
+  const fields = typeof usage === 'string' ? { source: usage } : usage;
+  const isFull = window === undefined && selector === undefined && fields === usage;
+  return isFull || !isRecord(fields) ? file : { ...others, usage: { window, selector, ...fields } };
 }
 
 /** Moves the options that stand under their own names into `options`. Two values for one are an error. */

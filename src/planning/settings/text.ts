@@ -64,8 +64,14 @@ function reserveOf(text: string): Reserve {
   return reserve;
 }
 
+export class UnexpectedText extends ReadError {
+  constructor(expected: string) {
+    super(`must be ${expected}`);
+  }
+}
+
 function refuse(expected: string): never {
-  throw new ReadError(`must be ${expected}`);
+  throw new UnexpectedText(expected);
 }
 
 const DAY_MS = 86_400_000;

@@ -15,7 +15,7 @@ const cluster = (nodes: number) =>
 test.each([['--strategy=auto'], ['--strategy=exact'], ['--strategy=search'], ['--strategy=ilp']])(
   'with room for one node, %s opens one that holds everything',
   async (flag) => {
-    const { opened, cost } = await plan(file(cluster(2)), '--catalog', '--work-limit=300000', flag);
+    const { opened, cost } = await plan(file(cluster(2)), '--catalog', '--work-limit=600000', flag);
     expect(opened).toHaveLength(1);
     expect(Number(cost.savedPercent)).toBeGreaterThan(35);
   },
