@@ -3,7 +3,6 @@
  * module that may match on them. Its patterns describe what those versions wrote, and do not follow later wording.
  */
 import { REASON_CODES, type ReasonCode } from '../kubernetes/pins/reasons.ts';
-import { meaningOf, SNAPSHOT_WARNING_CODES } from '../kubernetes/warnings.ts';
 import type { Alternatives } from '../model/cluster-facts.ts';
 import type { Workload } from '../model/snapshot.ts';
 import type { OfferNote } from '../model/warnings/causes.ts';
@@ -40,10 +39,14 @@ export function offerNotesOf(alternatives: Alternatives | undefined): OfferNote[
   return offerNotes ?? notes.map((message) => ({ code: codeOf(message), message }));
 }
 
+interface Cause {
+  readonly cause: string;
+  /** What an older plan says of every subject of this cause. */
+  readonly meaning?: string;
+}
+
 /** A warning with its `cause`, and with `workloads` and `omitted` where they apply. */
-export function withCause<Warning extends ReportWarning>(
-  warning: Warning,
-): Warning & ReportWarning & { cause: string } {
+export function withCause<Warning extends ReportWarning>(warning: Warning): Warning & ReportWarning & Cause {
   const { cause, subject, message } = warning;
   if (cause) return { ...warning, cause };
   const [, workload] = /^(?:Deployment|\w+Set|Job) (\S+)$/.exec(subject) ?? [];
@@ -53,13 +56,15 @@ export function withCause<Warning extends ReportWarning>(
     ...(workload && { workloads: [workload] }),
     ...(omitted && { omitted: Number(omitted) }),
     ...warning,
-    cause: causeInText(warning),
+    ...causeInText(warning),
   };
 }
 
-function causeInText({ code, message }: ReportWarning): string {
-  if (code === 'input' && message.includes(' was skipped (')) return 'skipped-file';
-  if (code !== 'conversion') return code;
-  if (message.includes(': apply refuses a plan that moves a Job')) return 'manual-move';
-  return SNAPSHOT_WARNING_CODES.find((each) => message.endsWith(`: ${meaningOf(each)}`)) ?? code;
+function causeInText({ code, subject, message }: ReportWarning): Cause {
+  if (code === 'input' && message.includes(' was skipped (')) return { cause: 'skipped-file' };
+  if (code !== 'conversion' || !message.startsWith(subject)) return { cause: code };
+  // An older plan has one code for all warnings of the conversion. Only their sentences tell them apart.
+  const [, meaning] =
+    /^(?: \(.*?\)| with the same warning)?: (.*)/s.exec(message.slice(subject.length)) ?? [];
+  return meaning ? { cause: meaning, meaning } : { cause: code };
 }

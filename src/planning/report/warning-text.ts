@@ -107,13 +107,13 @@ export function joinedWarnings(
     isMixed(cause) ? `${cause} ${message}` : cause,
   );
   return Array.from(groups.values(), (group) => {
-    const [{ code, cause, message }] = group;
+    const [{ code, cause, message, meaning }] = group;
     if (isMixed(cause)) return { code, cause, subjects: [], message };
     const named = group.filter(({ omitted }) => !omitted);
     const subjects = [...new Set(named.map(({ group: title, subject }) => title ?? subject))];
     const omitted = group.reduce((sum, each) => sum + (each.omitted ?? 0), 0);
     if (subjects.length < 2) return { code, cause, subjects, message };
-    const shared = sharedText(cause, reader);
+    const shared = meaning ?? sharedText(cause, reader);
     const names = someOf(subjects.slice(shared ? 0 : 1), characters, omitted);
     return {
       code,
