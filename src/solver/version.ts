@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+0293140fb471';
+export const SOLVER_VERSION = '0.3.0+3b48ee836afa';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+3aae9064b9ea';
+export const CONVERTER_VERSION = '0.3.0+68fa2a6fd710';

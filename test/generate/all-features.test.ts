@@ -8,10 +8,10 @@ import { allFeatures } from './all-features.ts';
 
 /** Fields that the generator does not draw. A new field that changes plans belongs in the generator instead. */
 const LEFT_OUT: Record<string, string[]> = {
-  snapshot: ['currency', 'assumptions', 'warnings', 'defaults', 'alternatives', 'clusterId'],
+  snapshot: ['currency', 'assumptions', 'warnings', 'defaults', 'clusterId'],
   node: ['currency', 'removable', 'removableReason'],
-  workload: ['movableReason', 'rescheduled', 'rolloutPods', 'maxReplicas'],
-  replica: ['name', 'movableReason', 'device'],
+  workload: ['movableReason', 'pins', 'rescheduled', 'rolloutPods', 'maxReplicas'],
+  replica: ['name', 'movableReason', 'pins', 'device'],
   call: [],
   pool: ['listPricePerHour', 'licencePerHour', 'location', 'capacityType', 'taints'],
   options: ['strategy', 'workLimit', 'include', 'exclude', 'ignorePriorityBelow', 'target', 'from', 'steps'],

@@ -80,7 +80,8 @@ test('advice for the live cluster drops only the dump and the manifests', async 
   const own = [...CONNECTION, '--exclude-workloads', 'shop/base'];
   const partial = list(
     big,
-    [...small, ...web].filter(({ kind }) => kind !== 'ReplicaSet'),
+    small,
+    deployment('web', ['big'], { namespace: 'lost', deployment: { status: { readyReplicas: 1 } } })[0],
   );
   expect(await suggested(file(partial), ...own)).toEqual([['restow', 'plan', ...own]]);
   const half = requesting({ cpu: 2 });
