@@ -9,7 +9,9 @@ const config = await createConfig({
     'operation-4xx-response': 'off',
   },
 });
-const problems = await lint({ ref: join(import.meta.dirname, '../openapi/openapi.json'), config });
+const found = await lint({ ref: join(import.meta.dirname, '../openapi/openapi.json'), config });
+// The document wraps optional lists and maps in `allOf` on purpose, for Java clients.
+const problems = found.filter(({ message }) => !message.startsWith('`allOf` should have at least two'));
 for (const { ruleId, message, location } of problems) {
   console.error(`${location[0]?.pointer ?? ''} ${ruleId}: ${message}`);
 }

@@ -6,7 +6,7 @@ import { createAdminKey } from '../../server/first-key.ts';
 import { startServeProcess } from '../../test/server/serve-process.ts';
 
 /** CPU seconds of a process and its threads, on Linux. */
-function cpuSeconds(pid: number | undefined): number {
+export function cpuSeconds(pid: number | undefined): number {
   const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(11, 13);
   return (Number(user) + Number(system)) / 100;
 }

@@ -38,11 +38,11 @@ export function anonymous(planner: Planner): Planner {
   };
   return {
     isLocal: planner.isLocal,
-    plan: (body, onProgress) =>
+    plan: (body, onProgress, isLate) =>
       ask(
         body,
         (rename) => ({ options: optionsOf(body.options, rename) }),
-        (renamed) => planner.plan(renamed, onProgress),
+        (renamed) => planner.plan(renamed, onProgress, isLate),
       ).then((plan) => identified(plan, body)),
     explain: (body) =>
       ask(

@@ -14,8 +14,8 @@ import type { OnProgress, Planner } from './types.ts';
 /** The solver in this process. What a plan does not need loads later, so that the first figure comes sooner. */
 export const embedded: Planner = {
   isLocal: true,
-  async plan(asked, onProgress) {
-    return planValid(valid(readQuestion(asked)), onProgress);
+  async plan(asked, onProgress, isLate) {
+    return planValid(valid(readQuestion(asked)), onProgress, isLate);
   },
   async explain(asked, plan) {
     const { explain } = await import('../../src/reasons/explain.ts');
@@ -40,12 +40,16 @@ export const embedded: Planner = {
 };
 
 /** Plans a request that is known to be valid, such as one that a report derives from its first. */
-export async function planValid({ snapshot, options }: PlanRequest, onProgress?: OnProgress): Promise<Plan> {
+export async function planValid(
+  { snapshot, options }: PlanRequest,
+  onProgress?: OnProgress,
+  isLate?: () => boolean,
+): Promise<Plan> {
   const complete = withDefaults(snapshot, options);
   const { plan, rejected } = await solve(
     snapshot,
     complete,
-    createEngine(loadHighs),
+    createEngine(loadHighs, isLate),
     SOLVER_VERSION,
     onProgress,
   );

@@ -19,7 +19,8 @@ export type OnProgress = (progress: {
 export interface Planner {
   /** Runs in this process, so it reports progress and can be stopped. */
   readonly isLocal?: boolean | undefined;
-  plan(body: RequestBody, onProgress?: OnProgress): Promise<Plan>;
+  /** @param isLate stops a local search also within an integer program, which reports no progress */
+  plan(body: RequestBody, onProgress?: OnProgress, isLate?: () => boolean): Promise<Plan>;
   explain(
     body: RequestBody & { readonly reasons: Record<string, unknown> },
     plan?: Plan,

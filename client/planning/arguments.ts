@@ -22,7 +22,6 @@ export const RUN_FLAGS = {
   spot: switchFlag('also allow spot nodes, for stateless workloads with several replicas'),
   arm: switchFlag('also allow new Arm nodes'),
   emptied: valueFlag('WHO', 'keep the nodes that karpenter or cluster-autoscaler cannot remove'),
-  gap: valueFlag('GAP', 'stop once the plan is proved this close to optimal, such as 1%'),
   'time-limit': valueFlag('DURATION', 'stop the search after this time, such as 10s'),
   explain: switchFlag('after the plan, print why each node and workload stays'),
   ...REASONS_FLAGS,
@@ -48,23 +47,12 @@ export function readPlanFlags(argv: readonly string[]): PlanValues {
   return { ...values, ...(values.json && { output: 'json' }), files: positionals };
 }
 
-export interface StopRules {
-  /** A fraction. */
-  readonly gap?: number;
-  readonly milliseconds?: number;
-}
-
-/** @throws UsageError */
-export function stopRulesOf({ gap, 'time-limit': time }: PlanValues): StopRules {
-  const rules = {
-    ...(gap !== undefined && { gap: gap.endsWith('%') ? Number(gap.slice(0, -1)) / 100 : Number(gap) }),
-    ...(time !== undefined && { milliseconds: parseDays(time) ?? parseDays(`${time}s`) ?? 0 }),
-  };
-  if (rules.gap !== undefined && !(rules.gap >= 0 && rules.gap < 1))
-    throw new UsageError(`--gap must be a percentage such as 1%, or a fraction such as 0.01, not ${gap}`);
-  if (rules.milliseconds === 0)
-    throw new UsageError(`--time-limit must be a duration such as 10s or 2m, not ${time}`);
-  return rules;
+/** In milliseconds. @throws UsageError */
+export function timeLimitOf({ 'time-limit': time }: PlanValues): number | undefined {
+  if (time === undefined) return undefined;
+  const milliseconds = parseDays(time) ?? parseDays(`${time}s`);
+  if (!milliseconds) throw new UsageError(`--time-limit must be a duration such as 10s or 2m, not ${time}`);
+  return milliseconds;
 }
 
 export interface PlanArguments {

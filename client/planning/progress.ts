@@ -1,21 +1,31 @@
 import { setImmediate } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { sha256 } from '../../src/model/canonical.ts';
+import { MAX_WORK_LIMIT } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import type { Report, Step } from '../../src/planning/report/format.ts';
+import { completeReport, reportOn } from '../../src/planning/report/report.ts';
 import { percent } from '../../src/planning/report/wording.ts';
-import type { Planner, RequestBody } from '../planner/types.ts';
+import type { Solve, Solved } from '../../src/planning/solve-request.ts';
+import type { OnProgress, Planner, RequestBody } from '../planner/types.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import type { StopRules } from './arguments.ts';
 
-/** Runs solves under one clock, with live progress. Ctrl-C or a stop rule ends them with the best plan so far. */
+class OutOfTime extends Error {}
+
+/** Runs solves under one clock, with live progress. Ctrl-C or the time limit ends them with the best plan so far. */
 export class Search {
   readonly #planner: Planner;
-  readonly #rules: StopRules;
+  readonly #milliseconds: number;
   readonly #terminal: Terminal;
   readonly #started = performance.now();
-  #stoppedBy: 'Ctrl-C' | '--time-limit' | '--gap' | undefined;
+  /** The plans of a report's steps, which a report on a better first plan uses again. */
+  readonly #stepPlans = new Map<string, Plan>();
+  #stoppedBy: 'Ctrl-C' | '--time-limit' | undefined;
+  #hasCutSteps = false;
 
-  constructor(planner: Planner, rules: StopRules, terminal: Terminal) {
+  constructor(planner: Planner, milliseconds: number | undefined, terminal: Terminal) {
     this.#planner = planner;
-    this.#rules = rules;
+    this.#milliseconds = milliseconds ?? Number.POSITIVE_INFINITY;
     this.#terminal = terminal;
   }
 
@@ -23,34 +33,68 @@ export class Search {
     return this.#stoppedBy;
   }
 
-  get isOutOfTime(): boolean {
-    return this.#stoppedBy === 'Ctrl-C' || this.#stoppedBy === '--time-limit';
+  get hasCutSteps(): boolean {
+    return this.#hasCutSteps;
   }
 
+  readonly isOutOfTime = (): boolean => {
+    if (performance.now() - this.#started >= this.#milliseconds) this.#stoppedBy ??= '--time-limit';
+    return this.#stoppedBy !== undefined;
+  };
+
   async plan(body: RequestBody): Promise<Plan> {
-    const { gap: wantedGap = -1, milliseconds = Number.POSITIVE_INFINITY } = this.#rules;
     const interrupt = (): void => {
       this.#stoppedBy = 'Ctrl-C';
+    };
+    const onProgress: OnProgress = async ({ cost, bill = cost, gap }) => {
+      const seconds = Math.round((performance.now() - this.#started) / 1000);
+      this.#terminal.status?.(
+        `Planning ${seconds}s: best ${bill} per hour, gap ${percent(gap)} (Ctrl-C accepts it)`,
+      );
+      // Signals are delivered only between turns of the event loop.
+      await setImmediate();
+      return this.isOutOfTime() ? 'stop' : undefined;
     };
     // Once, so that a second Ctrl-C ends the process. A service has no partial result to wait for.
     if (this.#planner.isLocal) process.once('SIGINT', interrupt);
     this.#terminal.status?.('Planning...');
     try {
-      return await this.#planner.plan(body, async ({ cost, bill = cost, gap }) => {
-        const elapsed = performance.now() - this.#started;
-        this.#terminal.status?.(
-          `Planning ${Math.round(elapsed / 1000)}s: best ${bill} per hour, gap ${percent(gap)} (Ctrl-C accepts it)`,
-        );
-        // Signals are delivered only between turns of the event loop.
-        await setImmediate();
-        const isClose = Number(gap) <= wantedGap;
-        if (elapsed >= milliseconds) this.#stoppedBy = '--time-limit';
-        if (isClose) this.#stoppedBy ??= '--gap';
-        return isClose || this.isOutOfTime ? 'stop' : undefined;
-      });
+      return await this.#planner.plan(body, onProgress, this.isOutOfTime);
     } finally {
       process.off('SIGINT', interrupt);
       this.#terminal.status?.('');
     }
+  }
+
+  /** The report, with the steps that begin in time. */
+  async report(first: Solved): Promise<Report> {
+    const solve: Solve = async (request) => {
+      // The work limit of a short comparison follows the first plan's work.
+      const key = await sha256(
+        JSON.stringify([request.snapshot, { ...request.options, workLimit: undefined }]),
+      );
+      const known = this.#stepPlans.get(key);
+      if (known) return known;
+      const plan = this.isOutOfTime() ? undefined : await this.plan(request);
+      this.#hasCutSteps ||= this.#stoppedBy !== undefined;
+      if (!plan) throw new OutOfTime();
+      this.#stepPlans.set(key, plan);
+      return plan;
+    };
+    const steps: Step[] = [];
+    return completeReport(first, solve, (step) => steps.push(step)).catch((error) => {
+      if (error instanceof OutOfTime) return reportOn(first, steps);
+      throw error;
+    });
+  }
+
+  /** Spends what remains of a time limit on a search without a work limit. @returns its plan, unless that gains nothing */
+  async longer({ request: { snapshot, options }, plan }: Solved): Promise<Plan> {
+    const isSettled = plan.stoppedBy === 'proof' || plan.stoppedBy === 'gap';
+    const hasTimeLeft = Number.isFinite(this.#milliseconds) && !this.isOutOfTime();
+    if (isSettled || options.workLimit !== undefined || !hasTimeLeft) return plan;
+    const found = await this.plan({ snapshot, options: { ...options, workLimit: MAX_WORK_LIMIT } });
+    // That search repeats the default one before it goes on.
+    return found.work > plan.work && !isDeepStrictEqual(found.objective, plan.objective) ? found : plan;
   }
 }

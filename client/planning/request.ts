@@ -1,4 +1,4 @@
-import { MAX_WORK_LIMIT, Options } from '../../src/model/options.ts';
+import { Options } from '../../src/model/options.ts';
 import { type PlanRequest, readQuestion } from '../../src/model/read-question.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { CatalogSettings } from '../../src/planning/alternatives.ts';
@@ -51,7 +51,6 @@ export async function readRequest(
   const snapshot = withUnsupported(withinRemover(cluster, values.emptied), unsupported);
   const { options } = questionOf(values, cluster);
   if (manifests) options['makeRoom'] = true;
-  if (values['time-limit'] !== undefined) options['workLimit'] ??= MAX_WORK_LIMIT;
   if (values.output === 'html') options['savingCurve'] ??= true;
   // The planner reports invalid options, but the permissions can be added only to well-formed ones.
   const read = Options.safeParse(options).success ? undefined : readQuestion({ snapshot, options });

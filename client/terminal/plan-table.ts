@@ -84,6 +84,7 @@ export function costLine(plan: Plan, unpriced = 0, nodes = 0): string {
 
 const STOPPED = {
   proof: '',
+  gap: ', the wanted gap was reached',
   'strategy-end': ', the strategy finished',
   'work-limit': ', the work limit was reached',
   stopped: ', stopped',

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { formatMoney, MONEY_SCALE, minBigint, money, parseMoney } from './decimal.ts';
 import { choices, type ResolvedChoices, resolveChoices } from './options/choices.ts';
 import { withComparableGap } from './options/from.ts';
+import { Gap, resolveGap } from './options/gap.ts';
 import { withoutPlaceholders } from './options/placeholders.ts';
 import { mayShrink, separatePools } from './options/separate-pools.ts';
 import { Steps } from './options/steps.ts';
@@ -115,6 +116,7 @@ export const Options = z
       .optional()
       .describe('Whether to report the savings of partial plans in `savingCurve`. Default false.'),
     steps: Steps.optional(),
+    gap: Gap.optional(),
   })
   .meta({ id: 'Options' });
 export type Options = z.infer<typeof Options>;
@@ -132,6 +134,7 @@ export interface ResolvedOptions extends ResolvedChoices {
   maxDowntime: number;
   keepSpread: boolean;
   savingCurve: boolean;
+  gap?: string;
 }
 
 /** Decimals of the default α. */
@@ -199,5 +202,6 @@ export function resolveOptions(given: Snapshot, options: Options): ResolvedOptio
     keepSpread: options.keepSpread ?? DEFAULT_KEEP_SPREAD,
     savingCurve: options.savingCurve ?? false,
     ...resolveChoices(snapshot, options, movable),
+    ...(options.gap !== undefined && { gap: resolveGap(options.gap) }),
   });
 }

@@ -65,7 +65,7 @@ export type Warning = z.infer<typeof Warning>;
 
 export const STATUSES = ['optimal', 'feasible', 'infeasible', 'unknown'] as const;
 /** Why the search stopped. `strategy-end`: the strategy had nothing more to try, and proves nothing. */
-export const STOPPED_BY = ['proof', 'strategy-end', 'work-limit', 'stopped'] as const;
+export const STOPPED_BY = ['proof', 'strategy-end', 'work-limit', 'stopped', 'gap'] as const;
 
 export const WorkloadPlacement = z
   .strictObject({ workload: z.string(), nodes: z.record(z.string(), z.int()) })

@@ -171,6 +171,8 @@ export interface Problem extends SideRules, Links {
   readonly target?: ReadonlyMap<number, ReadonlyMap<number, number>> | undefined;
   /** The option `from`. Only `auto` reads it. */
   readonly from?: From | undefined;
+  /** The option `gap`. If this problem is part of a larger one, `bound` is the larger one's, which the plan states. */
+  readonly gap?: { readonly most: number; readonly bound?: number } | undefined;
   /** 1 for the nodes of `openable`, [node]. Only `auto` has it. */
   readonly isNew?: Uint8Array | undefined;
   /** Only `auto` has them. */

@@ -32,7 +32,7 @@ export type { Mip, MipLimits, MipResult };
 export type HighsModule = Highs;
 
 export interface Engine {
-  /** Solves one program at a time; further calls wait their turn. Never rejects: a crash is `failed`. */
+  /** Solves one program at a time; further calls wait their turn. A crash is `failed`. @throws Interrupted */
   solve(mip: Mip, limits: MipLimits): Promise<MipResult>;
   /**
    * Drops the WASM instance; the next solve makes a new one, in 10 to 40 ms. After a reset, whether a call exceeds
@@ -41,8 +41,14 @@ export interface Engine {
   reset(): void;
 }
 
-/** An engine that creates its instance with `load` on first use. */
-export function createEngine(load: () => Promise<HighsModule>): Engine {
+/** The owner of an engine has ended a solve. Its result would depend on the clock, so there is none. */
+export class Interrupted extends Error {}
+
+/**
+ * An engine that creates its instance with `load` on first use.
+ * @param isLate asked during each solve. Once it is true, solves throw `Interrupted`.
+ */
+export function createEngine(load: () => Promise<HighsModule>, isLate = (): boolean => false): Engine {
   let instance: Promise<HighsModule> | null = null;
   let last: Promise<unknown> = Promise.resolve();
 
@@ -54,7 +60,7 @@ export function createEngine(load: () => Promise<HighsModule>): Engine {
     try {
       instance ??= load();
       const highs = await instance;
-      const result = run(highs, mip, limits);
+      const result = run(highs, mip, limits, isLate);
       if (highs.memoryBytes > limits.heapBytes) instance = null;
       return result;
     } catch (error) {
@@ -65,9 +71,11 @@ export function createEngine(load: () => Promise<HighsModule>): Engine {
   }
 
   return {
-    solve(mip, limits) {
-      const result = last.then(() => solve(mip, limits));
-      last = result;
+    async solve(mip, limits) {
+      const turn = last.then(() => (isLate() ? undefined : solve(mip, limits)));
+      last = turn;
+      const result = await turn;
+      if (!result || isLate()) throw new Interrupted();
       return result;
     },
     reset() {
@@ -161,7 +169,7 @@ const options = {
 };
 
 /** Runs one program. The native model is always released afterwards. */
-function run(highs: HighsModule, mip: Mip, limits: MipLimits): MipResult {
+function run(highs: HighsModule, mip: Mip, limits: MipLimits, isLate: () => boolean): MipResult {
   const isLp = !mip.integer.includes(1);
   return highs.withModel(modelData(mip, isLp), (model): MipResult => {
     model.options.set(options);
@@ -178,7 +186,8 @@ function run(highs: HighsModule, mip: Mip, limits: MipLimits): MipResult {
     const { modelStatus } = model.run({
       [highs.constants.callbackType.mipInterrupt]: (event: { interrupt(): void }) => {
         callbacks += 1;
-        if (callbacks >= limits.callbacks || highs.memoryBytes > limits.heapBytes) event.interrupt();
+        if (callbacks >= limits.callbacks || highs.memoryBytes > limits.heapBytes || isLate())
+          event.interrupt();
         return undefined;
       },
     });

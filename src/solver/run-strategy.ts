@@ -1,12 +1,13 @@
 /** Runs a strategy step by step, until it is done or reaches the work limit. */
 import type { Problem } from '../model/problem.ts';
-import type { Engine } from './highs.ts';
+import { type Engine, Interrupted } from './highs.ts';
 import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
 import { boundsWithFinalRules, isPreferred, scoreOf, withinFinalRules, withinReserve } from './objective.ts';
 import { keepsRoom } from './room/keep-room.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome, StepResult, Strategy } from './strategy.ts';
 import { type LimitedRun, limitedStep } from './type-limit/limited-step.ts';
+import { isWithinGap } from './within-gap.ts';
 
 /** Work units per step. This does not change the sequence of iterations, only how often the work limit is checked. */
 export const STEP = 1_000_000;
@@ -29,6 +30,7 @@ export interface Ended extends Outcome {
 /**
  * Runs a strategy to its end or to the work limit, which the last iteration may exceed.
  * @param shouldStop called between steps. A run that it stops equals the run whose limit is the work spent so far.
+ * So does a run whose engine is interrupted, because that step is discarded.
  */
 export async function runStrategy(
   problem: Problem,
@@ -38,9 +40,15 @@ export async function runStrategy(
   shouldStop?: (run: Run) => Promise<boolean>,
 ): Promise<Ended> {
   const units = shouldStop && strategy.pausesAnywhere ? SHORT_STEP : STEP;
-  let run = await nextStep(problem, strategy, workLimit, engine, undefined, units);
-  while (!isOver(run, workLimit) && !(await shouldStop?.(run)))
-    run = await nextStep(problem, strategy, workLimit, engine, run, units);
+  let run: Run | undefined;
+  try {
+    do run = await nextStep(problem, strategy, workLimit, engine, run, units);
+    while (!isOver(run, workLimit) && !(await shouldStop?.(run)));
+  } catch (error) {
+    if (!(error instanceof Interrupted)) throw error;
+    // No strategy needs the engine for its first plan.
+    run ??= await nextStep(problem, strategy, workLimit, engine, undefined, 1);
+  }
   return { ...outcomeOf(strategy, run), ...(!isOver(run, workLimit) && { isInterrupted: true }) };
 }
 
@@ -65,7 +73,15 @@ export async function nextStep(
     const found = await strategy.step(searched, state ?? strategy.start(searched), work, engine, workLimit);
     const step = strategy.keepsReserve || strategy.breaksRules ? found : byEndState(searched, found, before);
     const engineFailed = before?.engineFailed ?? step.engineFailed;
-    return { ...step, work: spent + step.work, ...(engineFailed !== undefined && { engineFailed }) };
+    // A strategy that pauses anywhere watches the gap itself, because its steps have no fixed size.
+    const isClose =
+      !strategy.pausesAnywhere && !step.missing && isWithinGap(searched, step.best, step.bounds);
+    return {
+      ...step,
+      done: step.done || isClose,
+      work: spent + step.work,
+      ...(engineFailed !== undefined && { engineFailed }),
+    };
   };
   return strategy.breaksRules
     ? stepOn(problem, before?.state, units)

@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+3b48ee836afa';
+export const SOLVER_VERSION = '0.3.0+152730e64e4c';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+68fa2a6fd710';
+export const CONVERTER_VERSION = '0.3.0+f864726eaa7e';

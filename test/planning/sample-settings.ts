@@ -35,6 +35,7 @@ export const SAMPLE_SETTINGS: Record<SettingName, Sample> = {
   maxMoves: scalar('--max-moves', 1),
   latencyIn: scalar('--latency-in', 'end'),
   strategy: scalar('--strategy', 'search'),
+  gap: scalar('--gap', '0.5%'),
   workLimit: scalar('--work-limit', 5000),
   include: structure(
     { nodes: ['a', 'b'], workloads: ['shop/web'] },

@@ -9,6 +9,8 @@ const BIN = process.env['RESTOW_BIN'] ?? join(import.meta.dirname, '../../client
 interface ServeOptions {
   port: number;
   state: string;
+  /** The command of another checkout. */
+  bin?: string;
   flags?: string[];
   env?: Record<string, string>;
   onLog?(line: string): void;
@@ -19,12 +21,13 @@ export async function startServeProcess({
   port,
   state,
   flags = ['--data', state],
+  bin = BIN,
   env = {},
   onLog,
 }: ServeOptions) {
   let pid: number | undefined;
   async function launch() {
-    const child = spawn(process.execPath, [BIN, 'serve', '--port', String(port), ...flags], {
+    const child = spawn(process.execPath, [bin, 'serve', '--port', String(port), ...flags], {
       env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });

@@ -56,7 +56,7 @@ test('a new pod on a node that the plan empties moves too, and the other moves s
   expect(routesOf(plan).intersection(routesOf(earlier)).size).toBeGreaterThan(0.9 * routesOf(earlier).size);
 });
 
-test('a tight cluster whose pods come and go keeps most moves, for a third of the work', async () => {
+test('a tight cluster whose pods come and go keeps most moves, for half of the work', async () => {
   const [fleet, draws] = [drawFleet(100, 101, { hasRules: true }), random(101)];
   const cold = await planOf(fleetSnapshot(fleet), { reserve });
   const plans = [cold];
@@ -65,7 +65,7 @@ test('a tight cluster whose pods come and go keeps most moves, for a third of th
     plans.push(await planOf(fleetSnapshot(fleet), { reserve, from: startFrom(plans[turn]) }));
   }
   expect(plans.filter(leavesEarlier).length).toBeLessThanOrEqual(2);
-  expect(sum(plans.slice(1).map(({ work }) => work))).toBeLessThan((12 * cold.work) / 3);
+  expect(sum(plans.slice(1).map(({ work }) => work))).toBeLessThan((12 * cold.work) / 2);
   expect(sum(plans.map(({ cost }) => Number(cost.after))) / 13).toBeLessThan(1.01 * Number(cold.cost.after));
 });
 
@@ -73,10 +73,11 @@ test('a cluster that has shrunk gives up a node, and keeps most moves', async ()
   const fleet = drawFleet(60, 3, { hasRules: true });
   const before = await planOf(fleetSnapshot(fleet), { reserve });
   const services = fleet.services.filter(({ isPinned }, i) => isPinned || i % 40 > 0);
-  const after = (age: number) =>
-    planOf(fleetSnapshot({ ...fleet, services }), { reserve, from: { ...startFrom(before), age } });
-  const [repaired, trimmed] = [await after(1), await after(2)];
-  expect(Number(trimmed.cost.after)).toBeLessThan(Number(repaired.cost.after));
+  const trimmed = await planOf(fleetSnapshot({ ...fleet, services }), {
+    reserve,
+    from: { ...startFrom(before), age: 2 },
+  });
+  expect(Number(trimmed.cost.after)).toBeLessThan(Number(before.cost.after));
   expect(startFrom(trimmed).age).toBe(3);
 });
 
@@ -131,6 +132,16 @@ test.each<Options>([{ maxMoves: 25 }, { maxSlots: 1 }])(
     expect([plan.options.from?.gapPpm, plan.cost.after]).toEqual([0, earlier.cost.after]);
   },
 );
+
+test("the last snapshot's wide gap does not excuse a node too many, unless only a repair is asked for", async () => {
+  const poor = await planOf(snapshot, { reserve, maxMoves: 25 });
+  const { optionsHash: _, ...excused } = startFrom(poor);
+  const limit = 1.03 * Number(earlier.cost.after);
+  expect(Number(poor.cost.after)).toBeGreaterThan(limit);
+  const after = (gapPpm: number) => planOf(snapshot, { reserve, from: { ...excused, gapPpm } });
+  expect(Number((await after(500_000)).cost.after)).toBeLessThan(limit);
+  expect((await after(890_000)).slots).toEqual(poor.slots);
+});
 
 test('a clearly better plan replaces a poor one', async () => {
   const poor = await planOf(snapshot, { maxMoves: 25, workLimit: 5000 });

@@ -69,5 +69,6 @@ export const ResolvedOptionsEcho = z
     bandwidthHeadroom: z.int().optional(),
     target: Target.optional(),
     from: From.optional(),
+    gap: Amount.optional(),
   })
   .meta({ id: 'ResolvedOptions', description: 'The effective options, including defaults.' });

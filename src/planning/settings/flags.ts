@@ -67,6 +67,7 @@ const NAMED_FLAGS = {
   ),
   'allow-overload': toggle('keepLoad', false, 'ignore the load that local routing puts on single replicas'),
   'work-limit': option('workLimit', 'N', 'maximum work units, 1 to 3 microseconds each'),
+  gap: option('gap', 'GAP', 'stop once the plan is proved this close to optimal, such as 1%'),
   from: option('from', 'PLAN', 'keep the moves of this saved plan, unless another plan is clearly better'),
   steps: option('steps', 'A,B', `solve only these further steps: ${FURTHER_STEP_IDS.join(', ')}, or none`),
   'include-nodes': option('include.nodes', 'A,B', 'plan only for these nodes'),

@@ -1,6 +1,15 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import { hasFinalRules, hasFixedFleet } from '../objective.ts';
-import { BUDGET, type Budget, GAIN_FACTOR, LEAST_GAIN, LEAST_WORTH, OVERTIME } from './tuning.ts';
+import {
+  BUDGET,
+  type Budget,
+  FEW_REPLICAS,
+  GAIN_FACTOR,
+  LEAST_GAIN,
+  LEAST_WORTH,
+  OVERTIME,
+  PROOF,
+} from './tuning.ts';
 
 /**
  * The one rule for spending work at the default limit. Closing 1% of the objective is worth `unitsPerGap / 100` work
@@ -25,6 +34,22 @@ export function budgetFor(problem: Problem): Budget {
   return hasFixedFleet(problem) ? BUDGET.fixedFleet : BUDGET.newNodes;
 }
 
+/** The size of a proof. Few replicas alone do not make it small, because a catalogue gives each hundreds of places. */
+export function placementsOf({ movableReplicas, nodes }: Problem): number {
+  return movableReplicas * nodes;
+}
+
+export function isTiny(problem: Problem): boolean {
+  return placementsOf(problem) <= PROOF.tiny;
+}
+
+/** A tiny problem ends with its proof, and the search for locations needs its attempts however few the replicas are. */
+function leastBudget(problem: Problem): number {
+  const { least } = budgetFor(problem);
+  if (isTiny(problem) || hasLatencyLimits(problem) || problem.communication) return least;
+  return Math.min(least, FEW_REPLICAS.base + FEW_REPLICAS.perCube * problem.movableReplicas ** 3);
+}
+
 /**
  * @param share of the budget that the phase may use; infinite for a phase that always runs to its end
  * @param pools those that are bounded and packed by themselves
@@ -37,10 +62,10 @@ export function isWorthMore(
   pools: number,
 ): boolean {
   if (share === Number.POSITIVE_INFINITY) return true;
-  const { least, base, perReplica, perPool, most, unitsPerGap, enoughGap, patience } = budgetFor(problem);
+  const { base, perReplica, perPool, most, unitsPerGap, enoughGap, patience } = budgetFor(problem);
   const usual = Math.min(
     most,
-    Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
+    Math.max(leastBudget(problem), base + perReplica * problem.movableReplicas + perPool * pools),
   );
   const budget = gap > OVERTIME.gap ? OVERTIME.factor * usual : usual;
   const worth = share * Math.max((gap - enoughGap) * unitsPerGap, LEAST_WORTH);

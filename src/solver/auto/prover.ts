@@ -3,6 +3,7 @@ import { exact, exactFrom, supports } from '../exact/exact.ts';
 import { ilp, ilpFrom } from '../ilp/index.ts';
 import type { Strategy } from '../strategy.ts';
 import type { Delegation } from './delegate.ts';
+import { placementsOf } from './effort.ts';
 import type { State } from './state.ts';
 
 /** Placements (group × node) beyond which the integer program takes too long to prove anything. */
@@ -38,7 +39,7 @@ function chooseProver(problem: Problem): Strategy | undefined {
 /** The prover, starting from the incumbent. */
 export function proofOf(problem: Problem, { best, bounds }: State): Delegation {
   const strategy = proverFor(problem) ?? ilp;
-  const cells = problem.movableReplicas * problem.nodes;
+  const cells = placementsOf(problem);
   return strategy === exact
     ? {
         strategy,

@@ -23,9 +23,12 @@ import { replicasOf } from './packing/replicas.ts';
 import { offer, type State, withoutSurcharges } from './state.ts';
 import { Adjustment } from './swaps/adjustment.ts';
 import { Fleets } from './swaps/fleets.ts';
+import { SHORT_SEARCH } from './tuning.ts';
 
 /** An earlier plan no longer fits if a smaller share of its moves holds. */
 const LEAST_HOLDING = 0.5;
+/** A caller that accepts a gap this wide asks for the repair alone, as `apply` does during a run. */
+const REPAIR_ONLY_PPM = 800_000;
 /** In mean replicas. More of one resource does not make a node a worse fit. */
 const MUCH_ROOM = 10;
 /** Fewer moves alone are a poor reason to have another plan approved, so they count with this share of their price. */
@@ -87,6 +90,14 @@ export function* resume(problem: Problem, state: State): Task<void> {
 export function statedGap(problem: Problem, found: Schedule, bounds: readonly number[]): number {
   const levels = levelClaims(problem, scoreOf(problem, found), bounds);
   return Number(priceLevel(levels)?.gap);
+}
+
+/** A gap that has not grown spares the full search. But the new snapshot may make a wide one easy to close. */
+export function needsShortSearch(problem: Problem, { kept, bounds }: State): boolean {
+  const { from } = problem;
+  if (!kept || !from || (from.gapPpm ?? 0) >= REPAIR_ONLY_PPM) return false;
+  const gap = statedGap(problem, kept, bounds);
+  return gap > SHORT_SEARCH.gap && !needsFullSearch(from, gap);
 }
 
 /** Tries to win back what the gap of the repaired plan has grown by, through a change of a few nodes. */
@@ -175,13 +186,14 @@ function earlierSlots(problem: Problem): GroupMove[][] {
 }
 
 /** The plan to return: the repaired earlier one, unless the best is clearly better. */
-export function chosenPlan(problem: Problem, { best, kept }: State): Schedule {
+export function chosenPlan(problem: Problem, { best, kept, isSearchShort }: State): Schedule {
   if (!kept) return best;
   const [found, repaired] = [best, kept].map((one) => rankOf(problem, endStateOf(problem, one)));
   const [value, before] = [found, repaired].map((score) => levelsOf(problem, score)[0]);
   const saved = problem.alpha * (repaired.moves + repaired.slots - found.moves - found.slots);
   const gain = before - value - (1 - SAVED_MOVE_SHARE) * Math.max(0, saved);
-  return gain * 1e6 > withoutSurcharges(problem, before) * CLEAR_GAIN_PPM ? best : kept;
+  const leastPpm = isSearchShort ? SHORT_SEARCH.gainPpm : CLEAR_GAIN_PPM;
+  return gain * 1e6 > withoutSurcharges(problem, before) * leastPpm ? best : kept;
 }
 
 /** A test for the moves of the earlier plan. Undefined unless the schedule has most of them. */

@@ -6,11 +6,13 @@ import { scoreOf } from '../objective.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { complete, Meter, type Task } from '../task.ts';
 import { keepsLimit } from '../type-limit/choose.ts';
+import { isWithinGap } from '../within-gap.ts';
 import type { Context, StageEnd } from './context.ts';
 import { afterStage, isWorthMore } from './effort.ts';
 import { greedyPlan } from './greedy.ts';
-import { chosenPlan, resume, statedGap, trim } from './resume.ts';
+import { chosenPlan, needsShortSearch, resume, statedGap, trim } from './resume.ts';
 import { gapOf, initialState, type State } from './state.ts';
+import { SHORT_SEARCH } from './tuning.ts';
 
 /** The state with the repaired earlier plan, or else the greedy one. No work limit may stop before that plan, so its work is charged afterwards. */
 export function startState(problem: Problem): State {
@@ -45,11 +47,12 @@ export async function* nextStage(context: Context, state: State): AsyncGenerator
   const isFirstBound = state.phase === firstBound(context);
   if (isLast) endPhase(state);
   if (isFirstBound) yield* trim(context, state);
+  if (isFirstBound) state.isSearchShort = needsShortSearch(problem, state);
   if (isFirstBound && state.kept && !isKeptGoodEnough(context, state)) yield* startOver(problem, state);
   return { isLast: isSettled(problem, state) || !skipUnwanted(context, state), work };
 }
 
-/** A search from the earlier plan would stay near it. So a full search puts that aside, and starts as a cold one does. */
+/** A search from the earlier plan would stay near it. So a search puts that aside, and starts as a cold one does. */
 function* startOver(problem: Problem, state: State): Task<void> {
   if (isSettled(problem, state)) return;
   state.kept = chosenPlan(problem, state);
@@ -68,10 +71,11 @@ function isSettled(problem: Problem, { best, bounds, isProverDone }: State): boo
   return (isProverDone || !hasTies) && isProved(levelsOf(problem, scoreOf(problem, best)), bounds);
 }
 
-/** Whether the repaired earlier plan is about as close to its bound as the result of the last full search was. */
+/** Whether the repaired earlier plan has had its short search, or needs none. */
 function isKeptGoodEnough(context: Context, state: State): boolean {
   const { problem } = context;
   if (!problem.from || !state.kept || state.phase <= firstBound(context)) return false;
+  if (state.isSearchShort) return state.effort.total >= SHORT_SEARCH.work;
   return !needsFullSearch(problem.from, statedGap(problem, state.kept, state.bounds));
 }
 
@@ -81,6 +85,7 @@ function skipUnwanted(context: Context, state: State): boolean {
   const { phases } = context.strategy;
   const gap = gapOf(problem, state);
   if (isKeptGoodEnough(context, state)) return false;
+  if (problem.gap && isWithinGap(problem, chosenPlan(problem, state), state.bounds)) return false;
   // Such a plan only suggests the types for the next search (`type-limit`), which also takes over the bound.
   const hasTooManyTypes = !keepsLimit(problem.typeLimit, state.mix ?? state.best);
   for (; state.phase < phases.length; endPhase(state)) {

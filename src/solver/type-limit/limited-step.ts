@@ -83,7 +83,11 @@ async function stepWithChosen(
   step: Step,
 ): Promise<LimitedRun> {
   const { ranked } = search;
-  const found = await step(narrowed(problem, limit, search), state.length > 0 ? state : undefined, units);
+  const found = await step(
+    narrowed(problem, limit, search, bound),
+    state.length > 0 ? state : undefined,
+    units,
+  );
   const kept = Int32Array.from(search.kept);
   const best = isPreferred(problem, kept, found.best) ? kept : found.best;
   if (!found.done) return { ...judged(problem, found, best, [bound, ...later]), typeSearch: search };
@@ -106,12 +110,18 @@ function judged(problem: Problem, found: StepResult, best: Schedule, bounds: num
 const known = new WeakMap<readonly number[], Problem>();
 
 /** Each further search exchanges the last of a group's types for the next in rank. */
-function narrowed(problem: Problem, limit: TypeLimit, { ranked, tried }: Required<TypeSearch>): Problem {
+function narrowed(
+  problem: Problem,
+  limit: TypeLimit,
+  { ranked, tried }: Required<TypeSearch>,
+  bound: number,
+): Problem {
   const last = limit.most - 1;
   const chosen = ranked.map((types) => [...types.slice(0, last), types[last + tried.length] ?? types[last]]);
   // The gap of an earlier plan is that to a free mix, and the first search has found it too large.
   const from = problem.from && { ...problem.from, gapPpm: 0 };
-  const found = known.get(tried) ?? withTypes({ ...problem, from }, limit, chosen);
+  const gap = problem.gap && { ...problem.gap, bound };
+  const found = known.get(tried) ?? withTypes({ ...problem, from, gap }, limit, chosen);
   known.set(tried, found);
   return found;
 }
