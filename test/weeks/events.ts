@@ -1,25 +1,25 @@
 import type { Random } from '../generate/random.ts';
-import { type App, MINUTE, type ModelCluster, nameOf } from './cluster.ts';
+import { MINUTE, nameOf } from './cluster.ts';
+import { type App, app as appWith } from './ordinary/apps.ts';
+import { ZONES } from './ordinary/placement.ts';
+import type { TroubledCluster } from './troubled-cluster.ts';
 
 export const HOUR = 60 * MINUTE;
 export const DAY = 24 * HOUR;
 
 /** Draws a half-empty cluster, and what happens to it in so many days. */
-export function drawWeek(cluster: ModelCluster, random: Random, days: number): void {
+export function drawWeek(cluster: TroubledCluster, random: Random, days: number): void {
   for (let i = random.int(8, 12); i > 0; i--) cluster.addNode(random.pick([4, 4, 6]));
-  const draw = (name: string, more: Partial<App>): App => ({
-    ...{ name, kind: 'Deployment', revision: 1 },
-    ...{ millicores: random.pick([250, 500, 750, 1000]), replicas: random.int(1, 3), ...more },
-  });
+  const draw = (name: string, more: Partial<App>): App => {
+    const cpu = random.pick([250, 500, 750, 1000]);
+    return appWith(name, random.int(1, 3), cpu, 64, more);
+  };
   const scaled = Array.from({ length: random.int(2, 4) }, (_, i) =>
-    draw(`web${i}`, { replicas: 2, maxReplicas: 10 }),
+    draw(`web${i}`, { replicas: 2, hasHpa: true, maxReplicas: 10 }),
   );
   const steady = Array.from({ length: random.int(3, 5) }, (_, i) => draw(`job${i}`, {}));
-  cluster.apps.push(...scaled, ...steady, draw('db', { kind: 'StatefulSet', replicas: 2 }));
-  for (const { name, maxReplicas } of scaled) {
-    const spec = { maxReplicas, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name } };
-    cluster.store.put({ kind: 'HorizontalPodAutoscaler', metadata: { name, namespace: 'shop' }, spec });
-  }
+  for (const each of [...scaled, ...steady, draw('db', { kind: 'StatefulSet', replicas: 2 })])
+    cluster.apps.set(each.name, each);
   const sometime = () => random.int(0, (days * DAY) / MINUTE) * MINUTE;
   const during = (start: number, length: number, set: (isOn: boolean) => void) => {
     cluster.after(start, () => set(true));
@@ -47,7 +47,7 @@ export function drawWeek(cluster: ModelCluster, random: Random, days: number): v
       cluster.after(sometime(), () => isSettled() && !app.isBroken && app.revision++);
     }
   }
-  const [zone, broken, shrinking] = [`zone-${random.int(0, 2)}`, random.pick(steady), random.pick(steady)];
+  const [zone, broken, shrinking] = [ZONES[random.int(0, 2)], random.pick(steady), random.pick(steady)];
   // The first hours have the most to save, so some troubles start there.
   during(random.chance(0.3) ? 0 : sometime(), random.int(1, 4) * HOUR, (isOn) =>
     cluster.setZone(zone, isOn ? 'Unknown' : 'True'),

@@ -2,8 +2,10 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { collect } from '../../client/cluster/collect.ts';
 import { read } from '../../client/cluster/source.ts';
 import { embedded } from '../../client/planner/embedded.ts';
-import { appOf, isUnschedulable, isUp, MINUTE, type ModelCluster, nameOf } from './cluster.ts';
+import { appOf, isUnschedulable, isUp, MINUTE, nameOf } from './cluster.ts';
 import { DAY, HOUR } from './events.ts';
+import { holds } from './ordinary/placement.ts';
+import type { TroubledCluster } from './troubled-cluster.ts';
 
 export type Check = 'pending' | 'cooldown' | 'back-off' | 'saving' | 'unwell' | 'window';
 
@@ -20,7 +22,7 @@ export class Judge {
   /** The first fault that each check has found. */
   readonly faults = new Map<Check, string>();
   readonly counts = { moves: 0, failures: 0, reopened: 0, longestPendingS: 0, longestUnsavedH: 0 };
-  readonly #cluster: ModelCluster;
+  readonly #cluster: TroubledCluster;
   readonly #isWindowOpen: (time: number) => boolean;
   readonly #since = new Map<string, number>();
   readonly #moves = new Map<string, { run: string; at: number }>();
@@ -29,7 +31,7 @@ export class Judge {
   #open: string[] = [];
   #unwellFor = 0;
 
-  constructor(cluster: ModelCluster, isWindowOpen: (time: number) => boolean) {
+  constructor(cluster: TroubledCluster, isWindowOpen: (time: number) => boolean) {
     this.#cluster = cluster;
     this.#isWindowOpen = isWindowOpen;
     cluster.onMove = (pod) => this.#moved(pod);
@@ -38,13 +40,13 @@ export class Judge {
 
   /** Called after every change, and every minute. */
   look(): void {
-    const { nodes, pods, apps } = this.#cluster;
-    const closed = nodes.filter(
-      (node) => node.spec?.unschedulable && isUp(node) && !node.metadata?.deletionTimestamp,
+    const { nodes, hosts, pending, apps } = this.#cluster;
+    const closed = hosts.filter(
+      ({ node }) => node.spec?.unschedulable && isUp(node) && !node.metadata?.deletionTimestamp,
     );
-    const waiting = pods.find(
-      (pod) => isUnschedulable(pod) && closed.some((node) => this.#cluster.roomFor(pod, node) >= 0),
-    );
+    const waiting = pending.find(
+      (one) => isUnschedulable(one.pod) && closed.some(({ type, pods }) => holds(type, [...pods, one])),
+    )?.pod;
     const wait = this.#lasted('pending', waiting !== undefined);
     this.counts.longestPendingS = Math.max(this.counts.longestPendingS, Math.round(wait / 1000));
     if (waiting && wait > INTERVAL) this.#fault('pending', `${nameOf(waiting)} waits beside a cordoned node`);
@@ -55,7 +57,7 @@ export class Judge {
     const open = nodes.filter(isOpen).map(nameOf);
     if (!this.#open.every((name) => open.includes(name)) && !isShielded) this.#lasted('saving', false);
     if (!isShielded) this.#open = open;
-    for (const { name, replicas } of apps)
+    for (const { name, replicas } of apps.values())
       this.#peaks.set(name, Math.max(replicas, this.#peaks.get(name) ?? 0));
   }
 
@@ -63,7 +65,7 @@ export class Judge {
   async lookForSaving(hasAutoscaler: boolean, workLimit: number): Promise<void> {
     const { store, apps, refusing, nodes } = this.#cluster;
     const { snapshot } = read(await collect(store.kube), {}, 'the model');
-    const appNamed = (name: string) => apps.find((app) => app.name === name.split('.')[0]);
+    const appNamed = (name: string) => apps.get(name.split('.')[0]);
     const plan = await embedded.plan({
       snapshot: {
         nodes: snapshot.nodes.map((node) =>

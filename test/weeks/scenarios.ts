@@ -1,19 +1,23 @@
 /** Fixed stories about the agent's waits. Those that need real permissions or controllers are in `test/cluster`. */
+
 import assert from 'node:assert/strict';
 import { marksOf } from '../cluster/marks.ts';
 import { random } from '../generate/random.ts';
 import { clock, SimulatedAgent, settle } from './agent.ts';
-import { type App, appOf, isUp, MINUTE, ModelCluster, nameOf } from './cluster.ts';
+import { appOf, isUp, MINUTE, nameOf } from './cluster.ts';
+import { type App, app as appWith } from './ordinary/apps.ts';
+import { ZONES } from './ordinary/placement.ts';
+import { TroubledCluster } from './troubled-cluster.ts';
 
 /** Each node has one workload of its name. The two cheap nodes can hold them all, with a reserve. */
 const PRICES = { a: 5, b: 4, c: 3, d: 1, e: 1 };
 
 class Operator {
-  readonly cluster: ModelCluster;
+  readonly cluster: TroubledCluster;
   readonly #log: (line: string) => void;
   #agent: SimulatedAgent | undefined;
 
-  constructor(cluster: ModelCluster, log: (line: string) => void) {
+  constructor(cluster: TroubledCluster, log: (line: string) => void) {
     this.cluster = cluster;
     this.#log = log;
   }
@@ -71,14 +75,8 @@ class Operator {
   /** Starts a workload, with one replica on each of these nodes. */
   deploy(name: string, nodes: readonly string[], more: Partial<App> = {}): Promise<void> {
     const { cluster } = this;
-    cluster.apps.push({
-      name,
-      kind: 'Deployment',
-      millicores: 1000,
-      replicas: nodes.length,
-      revision: 1,
-      ...more,
-    });
+    cluster.apps.set(name, appWith(name, nodes.length, 1000, 64, more));
+    cluster.playEvents();
     cluster.reconcile();
     for (const [i, pod] of cluster.pods.filter((each) => appOf(each) === name).entries())
       cluster.store.put({ ...pod, spec: { ...pod.spec, nodeName: nodes[i] } });
@@ -86,7 +84,7 @@ class Operator {
   }
 
   scale(name: string, replicas: number): Promise<void> {
-    for (const app of this.cluster.apps) if (app.name === name) app.replicas = replicas;
+    for (const app of this.cluster.apps.values()) if (app.name === name) app.replicas = replicas;
     return this.ready();
   }
 }
@@ -119,7 +117,7 @@ export const SCENARIOS: readonly Scenario[] = [
       user.deleteConfigMap('restow-agent');
       await user.start();
       assert.match(await user.status(/Reason/), /SurplusWait: a, b, c/);
-      await user.deploy('db', ['d', 'e'], { kind: 'StatefulSet', millicores: 4500 });
+      await user.deploy('db', ['d', 'e'], { kind: 'StatefulSet', cpu: 4500 });
       assert.match(await user.status(/Reason: (?!SurplusWait)/), /Running: a(, b)? can be removed/);
     },
   },
@@ -157,9 +155,9 @@ export async function playScenario(
   log: (line: string) => void,
 ): Promise<void> {
   clock.now = Date.parse('2026-01-05T00:00Z');
-  const user = new Operator(new ModelCluster(random(1), hasKarpenter), log);
+  const user = new Operator(new TroubledCluster(random(1), hasKarpenter), log);
   for (const [name, price] of Object.entries(PRICES)) {
-    user.cluster.addNode(8, name, price, 'zone-0');
+    user.cluster.addNode(8, { name, price, zone: ZONES[0] });
     await user.deploy(name, [name]);
   }
   await play(user).finally(() => user.stop());

@@ -1,16 +1,17 @@
 import { reopenEmptied } from '../../client/execute/nodes/emptied.ts';
 import { random } from '../generate/random.ts';
 import { clock, SimulatedAgent, settle, WORK_LIMIT } from './agent.ts';
-import { isUnschedulable, MINUTE, ModelCluster } from './cluster.ts';
+import { isUnschedulable, MINUTE } from './cluster.ts';
 import { DAY, drawWeek, HOUR } from './events.ts';
 import { type Check, Judge } from './judge.ts';
+import { TroubledCluster } from './troubled-cluster.ts';
 
 const MONDAY = Date.parse('2026-01-05T00:00Z');
 /** In minutes of the day. The short one closes during runs. */
 const WINDOWS = { '02:00-02:03': [120, 123], '22:00-23:30': [1320, 1410] };
 
 /** Changes the agent's ledger, as if the agent lacked the code that keeps it. */
-function editLedger({ store }: ModelCluster, change: (ledger: Record<string, object[]>) => object): void {
+function editLedger({ store }: TroubledCluster, change: (ledger: Record<string, object[]>) => object): void {
   const map = store
     .all<{ metadata: { name: string }; data: { ledger: string } }>('configmaps')
     .find(({ data }) => data.ledger);
@@ -41,7 +42,7 @@ export async function playWeek(
   const draws = random(seed);
   const [hasAutoscaler, hasWindows] = [seed % 2 === 1, seed % 3 === 0];
   clock.now = MONDAY;
-  const cluster = new ModelCluster(draws, hasAutoscaler);
+  const cluster = new TroubledCluster(draws, hasAutoscaler);
   const { store } = cluster;
   const minuteOf = (time: number) => (time % DAY) / MINUTE;
   const judge = new Judge(

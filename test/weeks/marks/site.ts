@@ -1,4 +1,5 @@
 /** A small simulated cluster with the real commands, agent and sweeper, and a person who edits its nodes. */
+
 import assert from 'node:assert/strict';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { cleanUpAbandoned } from '../../../client/agent/abandoned-run.ts';
@@ -9,7 +10,10 @@ import { reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
 import { random } from '../../generate/random.ts';
 import { controller, pod } from '../../kubernetes/objects.ts';
 import { clock, SimulatedAgent, settle, WORK_LIMIT } from '../agent.ts';
-import { appOf, isUp, MINUTE, ModelCluster, nameOf } from '../cluster.ts';
+import { appOf, isUp, MINUTE, nameOf } from '../cluster.ts';
+import { app } from '../ordinary/apps.ts';
+import { ZONES } from '../ordinary/placement.ts';
+import { TroubledCluster } from '../troubled-cluster.ts';
 
 export const BLOCKERS = [
   'karpenter.sh/do-not-disrupt',
@@ -28,7 +32,7 @@ export interface Layout {
 }
 
 export class Site {
-  readonly cluster: ModelCluster;
+  readonly cluster: TroubledCluster;
   readonly lines: string[] = [];
   agent: SimulatedAgent;
   /** Called whenever all processes wait. */
@@ -37,7 +41,7 @@ export class Site {
   readonly #say = (line: string) => void this.lines.push(line);
 
   private constructor(hasKarpenter: boolean) {
-    this.cluster = new ModelCluster(random(1), hasKarpenter);
+    this.cluster = new TroubledCluster(random(1), hasKarpenter);
     this.agent = new SimulatedAgent(this.store, { policy: {} }, this.#say);
   }
 
@@ -50,10 +54,10 @@ export class Site {
     const site = new Site(hasKarpenter);
     const { cluster, store } = site;
     for (const [name, price] of Object.entries(prices)) {
-      cluster.addNode(8, name, price, 'zone-0');
-      if (!empty.includes(name))
-        cluster.apps.push({ name, kind: 'Deployment', millicores: 1000, replicas: 1, revision: 1 });
+      cluster.addNode(8, { name, price, zone: ZONES[0] });
+      if (!empty.includes(name)) cluster.apps.set(name, app(name, 1, 1000, 64));
     }
+    cluster.playEvents();
     cluster.reconcile();
     for (const each of cluster.pods) store.put({ ...each, spec: { ...each.spec, nodeName: appOf(each) } });
     try {

@@ -1,7 +1,9 @@
 /** Fixed cases in which a person, or time, acts on the nodes of a run. */
+
 import assert from 'node:assert/strict';
 import { commit } from '../../../client/commands/commit.ts';
 import { resume } from '../../../client/commands/resume.ts';
+import { ZONES } from '../ordinary/placement.ts';
 import { BLOCKERS, EMPTIED, PLAN_ENDED, type Story } from './site.ts';
 
 const AUTOSCALER = { emptied: 'cluster-autoscaler' };
@@ -25,13 +27,13 @@ export const STORIES: readonly Story[] = [
     async play(site) {
       await site.plan();
       site.watch = () => assert.deepEqual(site.exposed, []);
-      for (const app of site.cluster.apps) app.isBroken = true;
+      for (const app of site.cluster.apps.values()) app.isBroken = true;
       assert.equal(await site.apply(), 1);
       assert.equal(site.count(/^Shielded from autoscalers/), 1);
       assert.match(await site.agent.status(), /Shielded from autoscalers: a, b/);
       await site.wait(16);
       assert.equal(site.muted, '');
-      for (const app of site.cluster.apps) app.isBroken = false;
+      for (const app of site.cluster.apps.values()) app.isBroken = false;
       await site.run(resume, '--slots', '1');
       assert.equal(site.muted, 'abcde');
     },
@@ -109,8 +111,9 @@ export const STORIES: readonly Story[] = [
     async play(site) {
       await site.startAgent({ emptied: 'karpenter' });
       await site.until(/^Slot 1/);
-      for (const name of 'xy') site.cluster.addNode(8, name, 1, 'zone-1');
-      site.cluster.setZone('zone-1', 'Unknown');
+      for (const name of 'xy') site.cluster.addNode(8, { name, price: 1, zone: ZONES[1] });
+      site.cluster.playEvents();
+      site.cluster.setZone(ZONES[1], 'Unknown');
       await site.until(/^Plan automatic failed: 2 of 7 nodes are not Ready/);
       assert.deepEqual([site.nodes(), site.inUse.length], ['abcdexy', 4]);
     },

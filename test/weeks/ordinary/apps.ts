@@ -15,6 +15,10 @@ export interface App {
   /** Whether a PodDisruptionBudget allows one unavailable pod. */
   readonly hasBudget?: boolean;
   readonly hasHpa?: boolean;
+  /** Of its HPA. Default 20. */
+  readonly maxReplicas?: number;
+  /** Whether the replacements of its pods cannot pull their image. */
+  isBroken?: boolean;
   /** Whether each pod has a zonal volume. */
   readonly hasClaim?: boolean;
   readonly hasScratch?: boolean;

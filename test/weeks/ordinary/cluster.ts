@@ -19,8 +19,10 @@ export interface LiveHost extends Host {
   readonly pods: LivePod[];
 }
 
-export function isOpen({ node: { spec, metadata } }: LiveHost): boolean {
+export function isOpen({ node }: LiveHost): boolean {
+  const { spec, metadata } = node;
   return (
+    isUp(node) &&
     !spec?.unschedulable &&
     !metadata?.deletionTimestamp &&
     !spec?.taints?.some(({ effect }) => effect === 'NoSchedule')
@@ -37,6 +39,11 @@ export class OrdinaryCluster {
   readonly evicted = new Set<string | undefined>();
   /** The machines that a NodeClaim of Restow's has launched. */
   readonly claimed = new Set<string>();
+  /** The status of a pod that fails to start, or undefined for one that starts. */
+  failureOf: (pod: LivePod) => Pod['status'] = () => undefined;
+  /** Told of each replacement that its ReplicaSet adopts. */
+  onMove: (pod: Pod) => void = () => undefined;
+  readonly #longestStartS: number;
   readonly #random: Random;
   #agenda: { at: number; act: () => void }[] = [];
   readonly #seen = new Set<string | undefined>();
@@ -44,7 +51,8 @@ export class OrdinaryCluster {
   #serial = 0;
   #view: { changes: number; hosts: LiveHost[]; pending: LivePod[] } | undefined;
 
-  constructor(random: Random) {
+  constructor(random: Random, longestStartS = 40) {
+    this.#longestStartS = longestStartS;
     this.#random = random;
   }
 
@@ -59,6 +67,15 @@ export class OrdinaryCluster {
 
   playEvents(): void {
     while (this.nextEventAt <= Date.now()) this.#agenda.shift()?.act();
+  }
+
+  get nodes(): Node[] {
+    return this.store.all<Node>('nodes');
+  }
+
+  /** Without those that have failed. */
+  get pods(): Pod[] {
+    return this.store.all<Pod>('pods').filter(({ status }) => status?.phase !== 'Failed');
   }
 
   get hosts(): LiveHost[] {
@@ -83,8 +100,12 @@ export class OrdinaryCluster {
   }
 
   /** @param join may change the Node before it is stored */
-  launch(wanted: Omit<Host, 'name' | 'pods'>, delay = LAUNCH_MS, join = (node: Node) => node): string {
-    const host = { ...wanted, name: `node-${++this.#serial}`, pods: [] };
+  launch(
+    wanted: Omit<Host, 'name' | 'pods'> & { name?: string },
+    delay = LAUNCH_MS,
+    join = (node: Node) => node,
+  ): string {
+    const host = { ...wanted, name: wanted.name ?? `node-${++this.#serial}`, pods: [] };
     this.machines.set(host.name, host);
     this.after(delay, () => {
       this.store.put(join(nodeOf(host)));
@@ -107,7 +128,7 @@ export class OrdinaryCluster {
 
   /** One pass of every controller. */
   reconcile(): void {
-    const byApp = Map.groupBy(this.store.all<Pod>('pods'), ({ metadata }) => metadata?.labels?.['app']);
+    const byApp = Map.groupBy(this.pods, ({ metadata }) => metadata?.labels?.['app']);
     for (const app of this.apps.values()) this.#control(app, byApp.get(app.name) ?? []);
     for (const pod of this.pending) this.#schedule(pod);
     for (const host of this.hosts) {
@@ -120,13 +141,13 @@ export class OrdinaryCluster {
   #look(): { hosts: LiveHost[]; pending: LivePod[] } {
     if (this.#view?.changes === this.store.changes) return this.#view;
     const byNode = Map.groupBy(
-      this.store.all<Pod>('pods').map((pod): LivePod => {
+      this.pods.map((pod): LivePod => {
         const app = this.apps.get(pod.metadata?.labels?.['app'] ?? '') as App;
         return { pod, app, zone: app.hasClaim ? zoneOf(nameOf(pod)) : undefined };
       }),
       ({ pod }) => pod.spec?.nodeName,
     );
-    const hosts = this.store.all<Node>('nodes').map((node) => ({
+    const hosts = this.nodes.map((node) => ({
       ...(this.machines.get(nameOf(node)) as Host),
       node,
       pods: byNode.get(nameOf(node)) ?? [],
@@ -198,6 +219,7 @@ export class OrdinaryCluster {
         ? pod
         : this.store.put({ ...pod, metadata: { ...pod.metadata, ...ownerOf(app) } }),
     );
+    for (const pod of adopted) if (!current.includes(pod)) this.onMove(pod);
     for (let i = current.length; i < Math.min(replicas, Math.ceil(1.25 * replicas) - old.length); i++)
       this.#create(app, `${name}-p${++this.#serial}`);
     const rank = (pod: Pod): number =>
@@ -239,9 +261,11 @@ export class OrdinaryCluster {
   }
 
   #start({ pod, app }: LivePod): void {
+    const failure = this.failureOf({ pod, app });
+    if (failure) return void this.store.put({ ...pod, status: failure });
     const latest = () => this.#podsOf(app).find(({ metadata }) => metadata?.uid === pod.metadata?.uid);
     const conditions = [{ type: 'Ready', status: app.isCrashing ? 'False' : 'True' }];
-    this.after(5000 * this.#random.int(2, 8), () => {
+    this.after(5000 * this.#random.int(2, this.#longestStartS / 5), () => {
       const found = latest();
       if (found) this.store.put({ ...found, status: { phase: 'Running', conditions } });
     });

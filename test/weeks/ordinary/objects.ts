@@ -161,7 +161,7 @@ export function controllersOf(
         kind: 'HorizontalPodAutoscaler',
         metadata: { name, namespace: NAMESPACE },
       },
-      spec: { maxReplicas: 20, scaleTargetRef: { apiVersion: 'apps/v1', kind, name } },
+      spec: { maxReplicas: app.maxReplicas ?? 20, scaleTargetRef: { apiVersion: 'apps/v1', kind, name } },
     },
   ].filter((each) => typeof each === 'object');
 }

@@ -1,0 +1,81 @@
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { Random } from '../generate/random.ts';
+import { isUnschedulable, isUp, MINUTE } from './cluster.ts';
+import { type LivePod, OrdinaryCluster } from './ordinary/cluster.ts';
+import { KARPENTER_POOL } from './ordinary/objects.ts';
+import { ZONES } from './ordinary/placement.ts';
+
+const MAX_NODES = 12;
+const LONGEST_START_S = 120;
+
+/** The model with failing zones, kubelets and images. CPU is its only scarce resource, and its autoscaler only adds nodes. */
+export class TroubledCluster extends OrdinaryCluster {
+  /** The nodes whose kubelet refuses replacement pods. */
+  readonly refusing = new Set<string>();
+  /** Told of each replacement that fails. */
+  onFailure: (cause: string, pod: Pod) => void = () => undefined;
+  readonly #hasAutoscaler: boolean;
+  #added = 0;
+
+  constructor(random: Random, hasAutoscaler: boolean) {
+    super(random, LONGEST_START_S);
+    this.#hasAutoscaler = hasAutoscaler;
+  }
+
+  addNode(
+    cores: number,
+    {
+      price = cores / 20,
+      delay = 0,
+      ...named
+    }: { name?: string; zone?: string; price?: number; delay?: number } = {},
+  ): void {
+    const type = {
+      name: `cores-${cores}`,
+      cores,
+      gib: 64,
+      cpu: 1000 * cores,
+      memory: 60_000,
+      pods: 110,
+      price,
+    };
+    const [pool, zone] = [
+      this.#hasAutoscaler ? KARPENTER_POOL : 'fixed',
+      ZONES[++this.#added % ZONES.length],
+    ];
+    const annotations = { 'restow.dev/price-per-hour': `${price}` };
+    this.launch({ type, pool, zone, ...named }, delay, (node: Node) => {
+      const { creationTimestamp: _, ...metadata } = node.metadata ?? {};
+      return { ...node, metadata: { ...metadata, annotations } };
+    });
+  }
+
+  setZone(zone: string, status: 'True' | 'Unknown'): void {
+    for (const { node } of this.hosts.filter((host) => host.zone === zone))
+      this.store.put({ ...node, status: { ...node.status, conditions: [{ type: 'Ready', status }] } });
+    this.after(5 * MINUTE, () => {
+      for (const { pod } of this.hosts.flatMap(({ node, pods }) => (isUp(node) ? [] : pods)))
+        this.store.remove(pod);
+    });
+  }
+
+  override reconcile(): void {
+    super.reconcile();
+    const mayLaunch = this.#hasAutoscaler && this.launching.length === 0 && this.machines.size < MAX_NODES;
+    if (mayLaunch && this.pods.some(isUnschedulable)) this.addNode(4, { delay: 1.5 * MINUTE });
+  }
+
+  override failureOf = ({ pod, app }: LivePod): Pod['status'] => {
+    const host = pod.spec?.nodeName ?? '';
+    const isRefused = this.refusing.has(host);
+    if (!pod.metadata?.annotations?.['restow.dev/move'] || !(isRefused || app.isBroken)) return undefined;
+    this.onFailure(isRefused ? `node ${host}` : `workload ${app.name}`, pod);
+    if (isRefused)
+      return { phase: 'Failed', reason: 'UnexpectedAdmissionError', message: 'Pod was rejected' };
+    const container = { name: 'main', image: app.name, imageID: '', ready: false, restartCount: 0 };
+    return {
+      phase: 'Pending',
+      containerStatuses: [{ ...container, state: { waiting: { reason: 'ImagePullBackOff' } } }],
+    };
+  };
+}
