@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { snapshotDigest } from '../../src/model/canonical.ts';
+import { sha256, storedText } from '../../src/model/canonical.ts';
 import { occupiedNodes } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
@@ -194,7 +194,7 @@ export class Agent {
 
   /** Uploads a snapshot. @param isForced even if it has not changed */
   async #send(snapshot: Snapshot, isForced = false): Promise<void> {
-    const digest = await snapshotDigest(snapshot);
+    const digest = await sha256(storedText(snapshot));
     const { digest: last, at = 0 } = this.#sent ?? {};
     if (!isForced && last === digest && Date.now() - at < CONFIRM_MS) return;
     await this.#service?.send(snapshot, (text) => this.#say(`Warning: ${text}`));

@@ -1,9 +1,9 @@
 import type { Context } from 'hono';
 import type { OfferKind } from '../../model/cluster-facts.ts';
 import type { InputError, InputErrors } from '../../model/input-error.ts';
-import type { Options } from '../../model/options.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { isSame, overridden } from '../../planning/settings/combine.ts';
+import { type StoredOptions, withPermittedOffers } from '../../planning/stored-options.ts';
 import type { StoredDeployment } from '../../store/deployments.ts';
 import type { Statement } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
@@ -23,7 +23,8 @@ export async function changeOptions(
   const stored = await storedOptions(storeOf(context), deployment);
   const options = optionsAfterUpload(stored, upload);
   if (isSame(options, stored)) return [];
-  validate({ snapshot: upload.request.snapshot, options }, readTogether);
+  const { snapshot } = upload.request;
+  validate({ snapshot, options: withPermittedOffers(snapshot, options) }, readTogether);
   return saveOptions(context, service, deployment, options);
 }
 
@@ -32,21 +33,33 @@ export async function changeOptions(
  * its own option, so that a permission never erases a safeguard.
  */
 function optionsAfterUpload(
-  stored: Options,
-  { request, stated, permissions, hasOptions }: Omit<ReadRequest, 'own'>,
-): Options {
-  if (hasOptions) return stated;
-  const options = overridden(stored, stated);
-  if (stated.openable || !options.openable) return options;
+  { permitted: before, ...stored }: StoredOptions,
+  { request, stated, permissions, hasOptions, listedOffers }: Omit<ReadRequest, 'own'>,
+): StoredOptions {
+  const { catalog, spot, arm } = permissions;
+  const options = hasOptions ? stated : overridden(stored, stated);
   const { openable, ...others } = options;
-  if (permissions.catalog === false) return others;
+  if ((catalog || spot || arm) && listedOffers)
+    return {
+      ...others,
+      ...(listedOffers.length > 0 && { openable: listedOffers }),
+      permitted: permittedKinds(spot, arm),
+    };
+  if (hasOptions || stated.openable) return options;
+  if (catalog === false) return others;
+  const permitted = before && { permitted: permittedKinds(spot ?? before.spot, arm ?? before.arm) };
+  if (!openable) return { ...options, ...permitted };
   const isWithdrawn = (kind: OfferKind): boolean => kind !== 'standard' && permissions[kind] === false;
   const withdrawn = new Set(
     request.snapshot.alternatives?.offers
       .filter(({ kind, pool }) => isWithdrawn(kind) || (pool.capacityType === 'spot' && isWithdrawn('spot')))
       .map(({ pool }) => pool.name),
   );
-  return { ...options, openable: openable.filter(({ name }) => !withdrawn.has(name)) };
+  return { ...options, openable: openable.filter(({ name }) => !withdrawn.has(name)), ...permitted };
+}
+
+function permittedKinds(spot = false, arm = false): StoredOptions['permitted'] {
+  return { catalog: true, spot, arm };
 }
 
 const isBetweenOptions = ({ code, pointer }: InputError): boolean =>
