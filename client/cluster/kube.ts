@@ -84,6 +84,11 @@ export class Kube {
       : new Agent(agentOptions);
   }
 
+  /** The arguments that chose the cluster. */
+  get connection(): Connection {
+    return this.#connection;
+  }
+
   /** Names the cluster, to be shown before anything is changed. */
   get title(): string {
     return `${this.#login.name} (${this.#login.server.replace(/\/\/[^/]*@/, '//')})`;

@@ -39,7 +39,7 @@ ${OUTPUT_HELP}`,
     const isWorkedOn = await Lease.isTaken(kube);
     const pods = journal.progress.stage && (await listAll(kube, 'Pod'));
     const report = reportOf(journal, isWorkedOn, pods);
-    terminal.out(format({ ...report, ...more }, () => reportText(report, Date.now()) + moreText));
+    terminal.out(format({ ...report, ...more }, () => reportText(report, Date.now(), values) + moreText));
     return 0;
   },
 };

@@ -1,6 +1,7 @@
 import { counted } from '../../src/model/values/counted.ts';
 import { type RunPolicy, removalCommand } from '../between/run-policy.ts';
 import { listAll } from '../cluster/resources.ts';
+import { withConnection } from '../terminal/command-line.ts';
 import { colour } from '../terminal/terminal.ts';
 import type { RunContext } from './context.ts';
 import { finish } from './finish.ts';
@@ -34,7 +35,7 @@ export async function endRun(
     await journal.write({ waits: { for: 'commit' } });
     for (const [node, why] of Object.entries(skipped)) say(`${node} stays: ${why}`);
     say(
-      `${colour('green', 'All slots are done')}. End the run with kubectl restow commit, or undo it with kubectl restow rollback`,
+      `${colour('green', 'All slots are done')}. End the run with kubectl restow commit, or undo it with kubectl restow rollback${withConnection(kube.connection)}`,
     );
     return;
   }

@@ -41,9 +41,12 @@ export class Conflict extends Unsafe {
 export class Irreplaceable extends Conflict {
   override name = 'Irreplaceable';
   readonly controller: string;
+  /** The message without the group's title. */
+  readonly why: string;
 
   constructor(group: Group, why: string) {
     super(`${group.title}: ${why}`);
+    this.why = why;
     this.controller = group.controller.uid;
     this.blame = { group };
   }

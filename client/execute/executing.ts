@@ -1,7 +1,9 @@
 /** Flags, lease handling and error reporting shared by the commands that change a cluster. */
+
 import { type TimeoutValues, timeoutsOf } from '../between/run-policy.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
+import { withConnection } from '../terminal/command-line.ts';
 import { Failure } from '../terminal/failure.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { colour, type Terminal } from '../terminal/terminal.ts';
@@ -126,7 +128,7 @@ async function sayWhatRemains(
   if (!isAttended) return;
   const shielded = await shieldedNodes(kube).catch(() => []);
   if (shielded.length > 0) say(shieldText(shielded));
-  say('Next: kubectl restow resume, rollback or abort');
+  say(`Next: kubectl restow resume, rollback or abort${withConnection(kube.connection)}`);
 }
 
 /** The journal of the cluster's run. @throws Failure when there is none */

@@ -40,3 +40,9 @@ export function connectionOf({
 export function commandText(command: readonly string[], values: Arguments): string {
   return shellCommand(commandWords(command, values), Number.POSITIVE_INFINITY).trimStart();
 }
+
+/** The end of a sentence that names several commands, such as `, with --context prod`. Empty for the default cluster. */
+export function withConnection(values: Parameters<typeof connectionOf>[0] = {}): string {
+  const flags = commandText([], connectionOf(values));
+  return flags && `, with ${flags}`;
+}

@@ -61,12 +61,15 @@ export function unsupportedOwners(
 }
 
 /** Adds workloads that `apply` cannot move in one particular cluster. */
-export function withUnsupported(snapshot: Snapshot, more: readonly UnsupportedWorkload[]): Snapshot {
+export function withUnsupported(
+  snapshot: Snapshot,
+  more: readonly (UnsupportedWorkload & { readonly cause?: string | undefined })[],
+): Snapshot {
   const known = snapshot.defaults?.unsupported ?? [];
   const listed = new Set(known.map(({ workload }) => workload));
   const added = more
     .filter(({ workload }) => !listed.has(workload))
-    .map(({ workload, reason }) => ({ workload, reason: reason.replace(/^\S+: /, '').slice(0, 2_000) }));
+    .map(({ workload, reason, cause = reason }) => ({ workload, reason: cause.slice(0, 2_000) }));
   if (added.length === 0) return snapshot;
   return { ...snapshot, defaults: { ...snapshot.defaults, unsupported: [...known, ...added] } };
 }

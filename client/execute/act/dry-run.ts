@@ -1,4 +1,5 @@
 /** Finds out what a cluster's admission and permissions allow, by sending a run's writes as dry runs. */
+
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { VerticalAutoscalers } from '../../../src/kubernetes/admission/vpa.ts';
 import type { Move } from '../../../src/model/plan.ts';
@@ -7,7 +8,7 @@ import type { Collected } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { surgePatch } from '../decide/scale/surge-mark.ts';
-import { Stuck } from '../errors.ts';
+import { Irreplaceable, Stuck } from '../errors.ts';
 import { listAutoscalers } from '../guard/admission-loss.ts';
 import { successorRefusal } from '../guard/successor.ts';
 import { Journal, type RunSpec } from '../journal/journal.ts';
@@ -194,7 +195,7 @@ export class DryRun {
 
   /** Budgets, quotas and changed objects say nothing about the time of the real write. */
   #causeOf(error: unknown): string | undefined {
-    if (error instanceof Stuck) return error.message.replace(`${error.blame.group?.title}: `, '');
+    if (error instanceof Stuck) return error instanceof Irreplaceable ? error.why : error.message;
     if (!(error instanceof ApiError) || error.status === 0 || error.status === 401) throw error;
     const { status, message, isDenied, isWebhookFailure, isNamespaceTerminating } = error;
     if (isNamespaceTerminating || message.includes('exceeded quota')) return undefined;

@@ -7,7 +7,7 @@ import type { ClusterState } from '../../cluster/source.ts';
 import { hasPolicies } from '../../install/apply.ts';
 import { podKey, podsByName } from '../observe/lookup.ts';
 import { listServices, type Services, unservedReason } from '../observe/services.ts';
-import { type Group, groupFor, hashLabelOf, unsupportedReason } from './group.ts';
+import { type Group, groupFor, hashLabelOf, unsupportedCause } from './group.ts';
 
 /** The facts that limit the move methods in a cluster. */
 export interface Capabilities {
@@ -25,6 +25,8 @@ export interface Capabilities {
 export interface Unsupported {
   readonly workload: string;
   readonly reason: string;
+  /** The reason without the name of the controller, so that workloads can share it. */
+  readonly cause?: string | undefined;
 }
 
 /** Workloads that the snapshot lets move and `apply` cannot. */
@@ -42,27 +44,20 @@ export function unsupported(
     // Only the snapshot shows that an operator would replace the pod.
     const known = each.restarts ? group : { ...group, operatedPods: undefined };
     const reason = obstacleOf(known, pod, capabilities);
-    return reason === undefined ? [] : [{ workload, reason }];
+    return reason === undefined ? [] : [{ workload, reason, cause: causeOf(known, pod, capabilities) }];
   });
 }
 
 /** Why the group's method cannot move this pod. */
-export function obstacleOf(
-  group: Group,
-  pod: Pod,
-  { adopt, services = [], refused }: Capabilities,
-): string | undefined {
-  const forbidden =
-    group.way === 'adopt' && adopt === false
-      ? `${group.title}: moving it needs the agent policy adopt: true`
-      : undefined;
-  const unserved = group.way === 'adopt' ? unservedReason(pod, hashLabelOf(group), services) : undefined;
-  return (
-    refused?.get(group.controller.uid) ??
-    unsupportedReason(group) ??
-    (unserved && `${group.title}: ${unserved}`) ??
-    forbidden
-  );
+export function obstacleOf(group: Group, pod: Pod, capabilities: Capabilities): string | undefined {
+  const cause = causeOf(group, pod, capabilities);
+  return capabilities.refused?.get(group.controller.uid) ?? (cause && `${group.title}: ${cause}`);
+}
+
+function causeOf(group: Group, pod: Pod, { adopt, services = [] }: Capabilities): string | undefined {
+  if (group.way !== 'adopt') return unsupportedCause(group);
+  const forbidden = adopt === false ? 'moving it needs the agent policy adopt: true' : undefined;
+  return unsupportedCause(group) ?? unservedReason(pod, hashLabelOf(group), services) ?? forbidden;
 }
 
 /**

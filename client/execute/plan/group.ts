@@ -156,16 +156,15 @@ export function revisionOf({ metadata }: Deployment): string | undefined {
   return metadata?.annotations?.['deployment.kubernetes.io/revision'];
 }
 
-export function unsupportedReason({
-  title,
-  controller,
-  hash,
-  deployment,
-  operatedPods,
-}: Group): string | undefined {
+export function unsupportedReason(group: Group): string | undefined {
+  const cause = unsupportedCause(group);
+  return cause && `${group.title}: ${cause}`;
+}
+
+/** The same without the group's title. */
+export function unsupportedCause({ controller, hash, deployment, operatedPods }: Group): string | undefined {
   if (operatedPods) return undefined;
-  const obstacle = ownerObstacle(controller.kind, hash !== undefined || deployment !== undefined);
-  return obstacle && `${title}: ${obstacle}`;
+  return ownerObstacle(controller.kind, hash !== undefined || deployment !== undefined);
 }
 
 function podMoveOf(id: string, pod: Pod, { replica, from, to }: Move): PodMove {

@@ -2,6 +2,8 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { counted } from '../../../src/model/values/counted.ts';
 import { someOf } from '../../../src/planning/report/wording.ts';
 import { durationText } from '../../between/duration-text.ts';
+import type { Connection } from '../../cluster/kubeconfig.ts';
+import { withConnection } from '../../terminal/command-line.ts';
 import type { Stage } from '../decide/step.ts';
 import type { Journal, Progress } from '../journal/journal.ts';
 import { SHIELD_IDLE_MS } from '../nodes/marks.ts';
@@ -84,7 +86,8 @@ export function endOf(report: Report, isEnded: boolean): { code: 0 | 1; text: st
 }
 
 /** @param now in milliseconds since 1970 */
-export function reportText(report: Report, now: number): string {
+export function reportText(report: Report, now: number, connection: Connection = {}): string {
+  const next = `Next: kubectl restow resume, rollback or abort${withConnection(connection)}`;
   const {
     run,
     isBack: isRollback,
@@ -108,10 +111,8 @@ export function reportText(report: Report, now: number): string {
       return `${workloadLine(each)}${wait ? `; ${wait.text}${others}${ago(wait.since)}` : ''}`;
     }),
     ...Object.entries(report.uncordoned ?? {}).map(([node, why]) => `Uncordoned ${node}: ${why}`),
-    ...(paused === undefined ? [] : ['Next: kubectl restow resume, rollback or abort']),
-    ...(hasClient || isWaiting
-      ? []
-      : ['The run has no active client. Next: kubectl restow resume, rollback or abort']),
+    ...(paused === undefined ? [] : [next]),
+    ...(hasClient || isWaiting ? [] : [`The run has no active client. ${next}`]),
     '',
   ].join('\n');
 }
