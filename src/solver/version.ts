@@ -2,4 +2,4 @@
 export const SOLVER_VERSION = '0.3.0+152730e64e4c';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+f864726eaa7e';
+export const CONVERTER_VERSION = '0.3.0+805ad2471d7f';

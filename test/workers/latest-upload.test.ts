@@ -125,7 +125,7 @@ test.each([
   ['survives the loss of a node that it only names', { hasThird: false }, 'approved'],
   ['lapses when the limit no longer allows its nodes', { nodesLeft: 0 }, 'lapsed'],
 ])('an approval %s', async (_, change, state) => {
-  await upload({}, 'catalog=true&exclude={"nodes":["c"]}&reserve={"rollouts":true,"nodes":["a","b","c"]}');
+  await upload({}, 'catalog=true&exclude={"nodes":["c"]}&reserve={"scaleUp":10,"nodes":["a","b","c"]}');
   const { id } = await ask('POST', 'plans');
   await ask('POST', `plans/${id}/approve`, {});
   await upload(change);
