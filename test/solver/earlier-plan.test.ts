@@ -136,11 +136,20 @@ test.each<Options>([{ maxMoves: 25 }, { maxSlots: 1 }])(
 test("the last snapshot's wide gap does not excuse a node too many, unless only a repair is asked for", async () => {
   const poor = await planOf(snapshot, { reserve, maxMoves: 25 });
   const { optionsHash: _, ...excused } = startFrom(poor);
-  const limit = 1.03 * Number(earlier.cost.after);
-  expect(Number(poor.cost.after)).toBeGreaterThan(limit);
-  const after = (gapPpm: number) => planOf(snapshot, { reserve, from: { ...excused, gapPpm } });
-  expect(Number((await after(500_000)).cost.after)).toBeLessThan(limit);
-  expect((await after(890_000)).slots).toEqual(poor.slots);
+  const job = {
+    name: 'job',
+    requests: { cpu: '10m' },
+    movable: false,
+    replicas: { [poor.slots.flatMap(({ emptied }) => emptied)[0]]: 1 },
+  };
+  const pinned = { ...snapshot, workloads: [...snapshot.workloads, job] };
+  const after = async (next: Snapshot, gapPpm: number) =>
+    Number((await planOf(next, { reserve, from: { ...excused, gapPpm } })).cost.after);
+  expect(await after(pinned, 500_000)).toBeLessThan(
+    1.03 * Number((await planOf(pinned, { reserve })).cost.after),
+  );
+  expect(await after(snapshot, 500_000)).toBeLessThan(0.9 * Number(poor.cost.after));
+  expect(await after(snapshot, 890_000)).toBe(Number(poor.cost.after));
 });
 
 test('a clearly better plan replaces a poor one', async () => {

@@ -23,6 +23,7 @@ import { replicasOf } from './packing/replicas.ts';
 import { offer, type State, withoutSurcharges } from './state.ts';
 import { Adjustment } from './swaps/adjustment.ts';
 import { Fleets } from './swaps/fleets.ts';
+import { swapWork } from './swaps/swap-stage.ts';
 import { SHORT_SEARCH } from './tuning.ts';
 
 /** An earlier plan no longer fits if a smaller share of its moves holds. */
@@ -92,12 +93,21 @@ export function statedGap(problem: Problem, found: Schedule, bounds: readonly nu
   return Number(priceLevel(levels)?.gap);
 }
 
-/** A gap that has not grown spares the full search. But the new snapshot may make a wide one easy to close. */
-export function needsShortSearch(problem: Problem, { kept, bounds }: State): boolean {
-  const { from } = problem;
-  if (!kept || !from || (from.gapPpm ?? 0) >= REPAIR_ONLY_PPM) return false;
+/**
+ * A gap that has not grown spares the full search. But the new snapshot may make a wide one easy to close.
+ * @returns the work units of the short search for that case, or else 0
+ */
+export function shortSearchWork(problem: Problem, { kept, bounds }: State): number {
+  const { from, nodeNames } = problem;
+  if (!kept || !from || (from.gapPpm ?? 0) >= REPAIR_ONLY_PPM) return 0;
   const gap = statedGap(problem, kept, bounds);
-  return gap > SHORT_SEARCH.gap && !needsFullSearch(from, gap);
+  if (gap <= SHORT_SEARCH.gap || needsFullSearch(from, gap)) return 0;
+  // Once an emptied node must stay, another may be free to go. In a small cluster, only swaps find that one.
+  const emptied = new Set(from.emptied);
+  const mustStay = pinnedNodes(problem).some(
+    (isPinned, node) => (isPinned || problem.kept[node]) && emptied.has(nodeNames[node]),
+  );
+  return SHORT_SEARCH.work + (mustStay ? swapWork(problem) : 0);
 }
 
 /** Tries to win back what the gap of the repaired plan has grown by, through a change of a few nodes. */
@@ -186,13 +196,13 @@ function earlierSlots(problem: Problem): GroupMove[][] {
 }
 
 /** The plan to return: the repaired earlier one, unless the best is clearly better. */
-export function chosenPlan(problem: Problem, { best, kept, isSearchShort }: State): Schedule {
+export function chosenPlan(problem: Problem, { best, kept, shortSearch }: State): Schedule {
   if (!kept) return best;
   const [found, repaired] = [best, kept].map((one) => rankOf(problem, endStateOf(problem, one)));
   const [value, before] = [found, repaired].map((score) => levelsOf(problem, score)[0]);
   const saved = problem.alpha * (repaired.moves + repaired.slots - found.moves - found.slots);
   const gain = before - value - (1 - SAVED_MOVE_SHARE) * Math.max(0, saved);
-  const leastPpm = isSearchShort ? SHORT_SEARCH.gainPpm : CLEAR_GAIN_PPM;
+  const leastPpm = shortSearch ? SHORT_SEARCH.gainPpm : CLEAR_GAIN_PPM;
   return gain * 1e6 > withoutSurcharges(problem, before) * leastPpm ? best : kept;
 }
 

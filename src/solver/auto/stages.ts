@@ -10,9 +10,8 @@ import { isWithinGap } from '../within-gap.ts';
 import type { Context, StageEnd } from './context.ts';
 import { afterStage, isWorthMore } from './effort.ts';
 import { greedyPlan } from './greedy.ts';
-import { chosenPlan, needsShortSearch, resume, statedGap, trim } from './resume.ts';
+import { chosenPlan, resume, shortSearchWork, statedGap, trim } from './resume.ts';
 import { gapOf, initialState, type State } from './state.ts';
-import { SHORT_SEARCH } from './tuning.ts';
 
 /** The state with the repaired earlier plan, or else the greedy one. No work limit may stop before that plan, so its work is charged afterwards. */
 export function startState(problem: Problem): State {
@@ -47,7 +46,7 @@ export async function* nextStage(context: Context, state: State): AsyncGenerator
   const isFirstBound = state.phase === firstBound(context);
   if (isLast) endPhase(state);
   if (isFirstBound) yield* trim(context, state);
-  if (isFirstBound) state.isSearchShort = needsShortSearch(problem, state);
+  if (isFirstBound) state.shortSearch = shortSearchWork(problem, state);
   if (isFirstBound && state.kept && !isKeptGoodEnough(context, state)) yield* startOver(problem, state);
   return { isLast: isSettled(problem, state) || !skipUnwanted(context, state), work };
 }
@@ -75,7 +74,7 @@ function isSettled(problem: Problem, { best, bounds, isProverDone }: State): boo
 function isKeptGoodEnough(context: Context, state: State): boolean {
   const { problem } = context;
   if (!problem.from || !state.kept || state.phase <= firstBound(context)) return false;
-  if (state.isSearchShort) return state.effort.total >= SHORT_SEARCH.work;
+  if (state.shortSearch) return state.effort.total >= state.shortSearch;
   return !needsFullSearch(problem.from, statedGap(problem, state.kept, state.bounds));
 }
 

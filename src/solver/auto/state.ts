@@ -41,8 +41,8 @@ export interface State {
   prospects?: readonly Prospect[] | undefined;
   /** With the option `from`: the earlier plan after its repair. */
   kept?: Schedule;
-  /** Whether that plan is compared with the result of a short search, instead of a full one or none. */
-  isSearchShort?: boolean;
+  /** The work units of the short search that this plan is compared with. 0 for a full search or none. */
+  shortSearch?: number;
   /** Moves onto a choice of nodes with too many types. They are not packed, and only suggest the types to keep. */
   mix?: Schedule | undefined;
   /** The lesser request whose turn it is, the work units paid for it, and its run. */
