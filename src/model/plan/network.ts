@@ -8,7 +8,7 @@ export type NumberChange = z.infer<typeof NumberChange>;
 const CallChange = z
   .strictObject({ from: z.string(), to: z.string(), before: z.number(), after: z.number().optional() })
   .meta({
-    id: 'CallChange',
+    id: 'PlanCallChange',
     description: "A call's mean round trip in whole microseconds. `after` is omitted if it is unknown.",
   });
 export type CallChange = z.infer<typeof CallChange>;

@@ -12,7 +12,7 @@ export const PlanTraffic = z
   .strictObject({
     ...Snapshot.pick({ calls: true, latency: true, trafficPrices: true }).shape,
     routing: z
-      .array(z.strictObject({ workload: z.string(), routing: Routing }).meta({ id: 'WorkloadRouting' }))
+      .array(z.strictObject({ workload: z.string(), routing: Routing }).meta({ id: 'RoutedWorkload' }))
       .meta({ maxItems: LIMITS.workloads })
       .optional(),
   })
