@@ -6,7 +6,6 @@
 import { ReadError } from '../input/read-error.ts';
 import type { JsonRecord } from '../input/record.ts';
 import { buildCatalog } from '../kubernetes/groups/catalog.ts';
-import type { Offer as CatalogOffer } from '../kubernetes/groups/limits.ts';
 import { nodeTemplates, readNodes } from '../kubernetes/groups/templates.ts';
 import type { Amounts } from '../kubernetes/input/amounts.ts';
 import type { SpecialKind } from '../kubernetes/machines/machine-type.ts';
@@ -86,13 +85,13 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
   };
   const notes = new Map<string, OfferNote>();
   const special = Object.fromEntries((settings.offer ?? []).map((kind) => [kind, true]));
-  const found = OFFER_KINDS.map((kind): [OfferKind, readonly CatalogOffer[]] => {
+  const found = OFFER_KINDS.map((kind) => {
     const request = { ...special, spot: kind !== 'standard', arm: kind === 'arm' };
     // The wider requests repeat the first one's exclusions with other counts.
     const note = (message: string, code = 'catalog', subject?: string): unknown =>
       (kind === 'standard' || KIND_OF_NOTE.has(code)) &&
       notes.set(message, { code, ...(subject && { subject }), message });
-    return [kind, buildCatalog(rows, source, note, request).offers];
+    return [kind, buildCatalog(rows, source, note, request).offers] as const;
   });
   const offers = new Map<string, Offer>();
   const limits = groupLimitsOf(objects.groups, source.nodes);

@@ -1,5 +1,6 @@
 /** The one way from Kubernetes objects to a snapshot for planning. The command, API, library, page and agent all call it. */
 
+import { nodesOfGrowingGroups } from '../kubernetes/groups/autoscaled.ts';
 import { groupMinimums } from '../kubernetes/groups/minimums.ts';
 import { GROUP_LABELS, readNodes } from '../kubernetes/groups/templates.ts';
 import type { ClusterNode } from '../kubernetes/nodes/node.ts';
@@ -18,7 +19,7 @@ import { alternativesOf, type CatalogSettings } from './alternatives.ts';
 import { boundedWarnings } from './bounded-warnings.ts';
 import { ObjectIndex } from './object-index.ts';
 import { ownerKey } from './rebind.ts';
-import { defaultReserve, nodesOfGrowingGroups, withAutoscalers } from './reserve.ts';
+import { defaultReserve, withAutoscalers } from './reserve.ts';
 import { rightSizingOf } from './right-sizing/resizes.ts';
 import { roomDefaults } from './room-defaults.ts';
 import { withRouting } from './service-routing.ts';

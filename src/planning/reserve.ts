@@ -3,12 +3,10 @@
  * HPA.
  */
 
-import { ReadError } from '../input/read-error.ts';
-import { type JsonRecord, recordAt } from '../input/record.ts';
+import type { JsonRecord } from '../input/record.ts';
 import { ATTACHMENTS } from '../kubernetes/groups/allocatable.ts';
-import { fittingCount } from '../kubernetes/groups/limits.ts';
-import { autoscalerGroups, isInGroup } from '../kubernetes/groups/minimums.ts';
-import { groupOfNode, NODE_POOL, nodeTemplates } from '../kubernetes/groups/templates.ts';
+import { isAutoscaled } from '../kubernetes/groups/autoscaled.ts';
+import { groupOfNode } from '../kubernetes/groups/templates.ts';
 import { type ClusterNode, locationOf } from '../kubernetes/nodes/node.ts';
 import type { Defaults } from '../model/cluster-facts.ts';
 import { parseQuantity } from '../model/quantity.ts';
@@ -62,46 +60,6 @@ function hostsOfBoundPods(
         .map(({ name }) => name);
     }),
   );
-}
-
-/** A group that cannot be matched to Cluster Autoscaler's status counts as fixed, which is the safe side. */
-function isAutoscaled(groups: readonly JsonRecord[]): (node: ClusterNode) => boolean {
-  const staticPools = groups
-    .filter((group) => group['kind'] === 'NodePool' && recordAt(group, 'spec')['replicas'] !== undefined)
-    .map((pool) => recordAt(pool, 'metadata')['name']);
-  const names = groups.flatMap((group) =>
-    Array.from(String(recordAt(group, 'data')['status']).matchAll(/\bname: +(\S+)/gi), ([, name]) => name),
-  );
-  return (node) =>
-    node.labels.has(NODE_POOL)
-      ? !staticPools.includes(node.labels.get(NODE_POOL))
-      : names.some((name) => isInGroup(node, name));
-}
-
-/** The nodes of which an autoscaler could add another, within its group's limits. */
-export function nodesOfGrowingGroups(groups: readonly JsonRecord[], nodes: readonly ClusterNode[]): string[] {
-  const scaled = nodes.filter(isAutoscaled(groups));
-  const quiet = (): void => undefined;
-  const full = groups
-    .flatMap((group) => autoscalerGroups(String(recordAt(group, 'data')['status']), quiet))
-    .filter(({ isFull }) => isFull);
-  const { pooled = [], others = [] } = Object.groupBy(scaled, ({ labels }) =>
-    labels.has(NODE_POOL) ? 'pooled' : 'others',
-  );
-  try {
-    return [
-      ...others.filter((node) => !full.some(({ name }) => isInGroup(node, name))),
-      ...nodeTemplates(groups, pooled, quiet).flatMap(({ members, headroom }) =>
-        members.filter(({ capacity }) => fittingCount(1, capacity, headroom) > 0),
-      ),
-    ]
-      .map(({ name }) => name)
-      .sort();
-  } catch (error) {
-    // The catalog reports an unreadable NodePool.
-    if (error instanceof ReadError) return [];
-    throw error;
-  }
 }
 
 /** Adds `maxReplicas` to the workloads that a HorizontalPodAutoscaler scales. */

@@ -1,6 +1,8 @@
 /** Turns manifests into pending pods, so that `makeRoom` answers whether a deployment fits and what it costs. */
+
 import { ReadError } from '../input/read-error.ts';
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { amountsOf } from '../kubernetes/namespaces/new-pods.ts';
 import { MANIFEST_OWNER } from '../kubernetes/pods/pending.ts';
 import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';
 import type { WhatIfFacts } from '../model/cluster-facts.ts';
@@ -22,7 +24,7 @@ import {
 } from './what-if/claims.ts';
 import { keyOf, type Manifests, metadataOf, namespaceOf, Objects } from './what-if/manifests.ts';
 import { mayStartPods } from './what-if/operators.ts';
-import { type Addition, admissionRefusals, amountsOf, type Refusal } from './what-if/quotas.ts';
+import { type Addition, admissionRefusals, type Refusal } from './what-if/quotas.ts';
 import { playRollouts, type Stall } from './what-if/rollouts.ts';
 
 /** The code of the warnings that mark a snapshot as hypothetical. */

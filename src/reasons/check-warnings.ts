@@ -1,19 +1,15 @@
 /** A valid plan proves that the pods of a lost node fit in some order. kube-scheduler takes them in any. */
+
 import { answerCheck, type CheckAnswer } from '../model/check/answer.ts';
 import { inForce, targetNodes } from '../model/options/in-force.ts';
 import { type Options, resolveOptions } from '../model/options.ts';
 import type { PlanClaim } from '../model/plan.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { toProblem } from '../model/to-problem.ts';
-import { groupFinder } from '../solver/group-finder.ts';
-import { startOf, strandingOf } from '../solver/reserve/acceptance.ts';
-import { hasReserve } from '../solver/reserve/scenarios.ts';
-import { Simulation } from '../solver/reserve/simulation.ts';
-import type { ScheduleRow } from '../solver/schedule.ts';
+import { strandingShares } from '../solver/reserve/stranding.ts';
 
 /** On more nodes, the free room is spread so widely that the order seldom matters. */
 const MOST_NODES = 150;
-const ORDERS = Array.from({ length: 30 }, (_, seed) => seed);
 /** The share of node losses, beyond today's, from which a plan gets the warning. */
 const RISKY_SHARE = 0.15;
 
@@ -34,15 +30,7 @@ function orderWarning(snapshot: Snapshot, given: Options, plan: PlanClaim): stri
   if (plan.slots.length === 0 || snapshot.nodes.length > MOST_NODES) return undefined;
   const { openable, ...options } = resolveOptions(snapshot, given);
   const problem = toProblem(inForce(snapshot, { openable }, targetNodes(plan)), options);
-  if (!hasReserve(problem)) return undefined;
-  const find = groupFinder(problem);
-  const rows = plan.slots
-    .flatMap(({ moves }) => moves.map(find))
-    .flatMap((found): ScheduleRow[] => (found ? [[...found, 1, 1]] : []));
-  const spare = (plan.reserve?.nodes ?? []).map(({ node }) => problem.nodeNames.indexOf(node));
-  const [before, after] = [startOf(problem), new Simulation(problem, rows, spare)].map(
-    (simulation) => strandingOf(simulation, ORDERS).share,
-  );
+  const { before, after } = strandingShares(problem, plan);
   if (after - before < RISKY_SHARE) return undefined;
   return `The plan survives the loss of a node only if pods are scheduled in a favourable order. In random orders, ${Math.round(100 * after)}% of node losses leave a pod Pending, against ${Math.round(100 * before)}% today.`;
 }

@@ -1,15 +1,20 @@
 /** A report's texts name settings by their flags. The page and the agent word them anew, from the report's facts. */
 
 import { headlineOf, tightPacking } from './advice.ts';
-import type { Next, Report } from './format.ts';
+import type { Next, Report, Step } from './format.ts';
 import { needsFields } from './needs.ts';
 import { isSetback, NAMES } from './risks.ts';
 import { type Reader, settingNames } from './setting-names.ts';
 import { caveatsOf, factsOf } from './statements.ts';
 import { joinedWarnings, namesSetting, warningFor } from './warning-text.ts';
 
+/** For steps that arrive before their report. */
+export function stepsFor(reader: Reader | undefined, steps: readonly Step[]): Step[] {
+  return steps.map((step) => ({ ...step, ...needsFields(step.needs ?? [], reader) }));
+}
+
 function wordedFor(reader: Reader, given: Report): Report {
-  const steps = given.steps.map((step) => ({ ...step, ...needsFields(step.needs ?? [], reader) }));
+  const steps = stepsFor(reader, given.steps);
   const warnings = given.warnings.map((warning) => warningFor(reader, warning));
   const report = { ...given, reader, steps, warnings };
   // The report of an earlier release lacks some of the facts, and keeps its texts.

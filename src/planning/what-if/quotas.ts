@@ -1,17 +1,9 @@
 /** The new pods that a ResourceQuota or a LimitRange refuses. */
-import type { Pod } from 'kubernetes-types/core/v1';
+
 import { type JsonRecord, recordAt } from '../../input/record.ts';
-import { claimed } from '../../kubernetes/groups/node-pool.ts';
-import { type Amounts, NO_AMOUNTS, readAmounts } from '../../kubernetes/input/amounts.ts';
-import { readDump } from '../../kubernetes/input/dump.ts';
-import { LimitRanges } from '../../kubernetes/namespaces/limit-ranges.ts';
-import { inScopesOf } from '../../kubernetes/namespaces/quota-scopes.ts';
-import { isMissing, podKeysOf, takenBy } from '../../kubernetes/namespaces/quotas.ts';
-import { limitsOf, templateRequests } from '../../kubernetes/pods/container-requests.ts';
+import { namespaceLimits } from '../../kubernetes/namespaces/new-pods.ts';
 import { isLive } from '../../kubernetes/pods/live.ts';
-import { Warnings } from '../../kubernetes/warnings.ts';
 import { maxBigint, minBigint } from '../../model/decimal.ts';
-import { ErrorList } from '../../model/input/error-list.ts';
 import type { Change } from './changes.ts';
 import { namespaceOf, type Objects } from './manifests.ts';
 
@@ -29,56 +21,34 @@ export interface Refusal {
   readonly message: string;
 }
 
-export function amountsOf(pod: JsonRecord): { requests: Amounts; limits: Amounts } {
-  const spec = claimed<Pod>(pod, 'Pod').at('spec');
-  return { requests: templateRequests(spec, NO_AMOUNTS), limits: limitsOf(spec, NO_AMOUNTS) };
-}
-
-function asClusterPod(pod: JsonRecord) {
-  const { requests } = amountsOf(pod);
-  const qosClass = requests.get('cpu') || requests.get('memory') ? 'Burstable' : 'BestEffort';
-  return { object: { claimed: claimed<Pod>({ ...pod, status: { qosClass } }, 'Pod') } };
-}
-
 export function admissionRefusals(additions: readonly Addition[], objects: Objects): Refusal[] {
-  const items = ['ResourceQuota', 'LimitRange']
-    .flatMap((kind) => objects.all(kind))
-    .map((one) => ({ ...one, apiVersion: 'v1' }));
-  const warnings = new Warnings();
-  const dump = readDump({ items }, new ErrorList(), warnings);
-  const ranges = new LimitRanges(dump, warnings);
+  const { refusingRange, quotas } = namespaceLimits(
+    ['ResourceQuota', 'LimitRange'].flatMap((kind) => objects.all(kind)),
+  );
   const ofRanges = additions.flatMap(({ change, pod, count }) => {
-    const range = count > 0 && ranges.refusalOf(claimed<Pod>(pod, 'Pod').at('spec'), namespaceOf(pod));
-    return range
-      ? { change, pods: count, message: `its requests or limits are outside ${range.object}` }
-      : [];
+    const range = count > 0 && refusingRange(pod, namespaceOf(pod));
+    return range ? { change, pods: count, message: `its requests or limits are outside ${range}` } : [];
   });
-  const ofQuotas = dump.all('ResourceQuota').flatMap((quota) => {
-    const inScopes = inScopesOf(quota, warnings);
-    const isCovered = (pod: JsonRecord): boolean =>
-      namespaceOf(pod) === quota.namespace && inScopes(asClusterPod(pod)) !== false;
-    const hard = readAmounts(quota.claimed.at('spec').at('hard'), 1n);
-    const status = recordAt(objects.today(`ResourceQuota ${quota.key}`), 'status');
-    const used = readAmounts(claimed<{ used: Record<string, string> }>(status, 'ResourceQuota').at('used'));
-    const here = additions.filter(({ pod }) => namespaceOf(pod) === quota.namespace);
-    return (here.length > 0 ? podKeysOf(hard) : []).flatMap((key): Refusal[] => {
-      const taken = (pods: readonly JsonRecord[]): bigint =>
-        pods.filter(isCovered).reduce((sum, pod) => sum + takenBy(amountsOf(pod), key), 0n);
-      const now =
-        used.get(key) ?? taken(objects.items.filter((item) => item['kind'] === 'Pod' && isLive(item)));
-      const silent = here.filter(
-        ({ pod, count }) => count > 0 && isCovered(pod) && isMissing(asClusterPod(pod), key),
-      );
+  const ofQuotas = quotas.flatMap(
+    ({ namespace, quota, key, hard, usedIn, takenBy, lacksAmount }): Refusal[] => {
+      const here = additions.filter(({ pod }) => namespaceOf(pod) === namespace);
+      if (here.length === 0) return [];
+      const used =
+        usedIn(recordAt(objects.today(`ResourceQuota ${quota}`), 'status')) ??
+        takenBy(
+          objects.items.filter(
+            (item) => item['kind'] === 'Pod' && isLive(item) && namespaceOf(item) === namespace,
+          ),
+        );
+      const message = `ResourceQuota ${quota} requires every container to state ${key}`;
       return [
-        ...silent.map(({ change, count }) => ({
-          change,
-          pods: count,
-          message: `ResourceQuota ${quota.key} requires every container to state ${key}`,
-        })),
-        ...overQuota(here, taken, (hard.get(key) as bigint) - now, `${key} of ResourceQuota ${quota.key}`),
+        ...here.flatMap(({ change, pod, count }) =>
+          count > 0 && lacksAmount(pod) ? { change, pods: count, message } : [],
+        ),
+        ...overQuota(here, takenBy, hard - used, `${key} of ResourceQuota ${quota}`),
       ];
-    });
-  });
+    },
+  );
   return [...ofRanges, ...ofQuotas];
 }
 

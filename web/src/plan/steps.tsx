@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Report, RequestChange, Step } from '../../../src/planning/report/format.ts';
-import { needsFields } from '../../../src/planning/report/needs.ts';
+import { stepsFor } from '../../../src/planning/report/reader.ts';
 import { settingNames } from '../../../src/planning/report/setting-names.ts';
 import { addedBy, fruitlessText } from '../../../src/planning/report/steps.ts';
 import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
@@ -24,8 +24,7 @@ export function Steps({
   status,
 }: StepsProps & { report: Report }): JSX.Element | null {
   const { steps, currency, monthlyBill, reader } = report;
-  const [first, ...further] =
-    soFar?.map((step) => ({ ...step, ...needsFields(step.needs ?? [], reader) })) ?? steps;
+  const [first, ...further] = soFar ? stepsFor(reader, soFar) : steps;
   if (further.length === 0 && !status) return null;
   const unplanned = further.filter((step) => step.status === 'needs-data');
   const today = Number(monthlyBill.before);
