@@ -112,7 +112,7 @@ export function Problem({ error, retry }: { error?: unknown; retry?: () => void 
     <div class="card stack problem" role="alert">
       <h2>{title}</h2>
       <pre>{error instanceof Error ? error.message : String(error)}</pre>
-      {!!response?.errors.length && <List items={response.errors.map(errorLine)} />}
+      {!!response?.errors.length && <List items={response.errors.map((each) => errorLine(each))} />}
       <p>{action}</p>
       {response?.status === 403 && <KeyForm onDone={retry} />}
       {mayRetry && retry && (
