@@ -6,14 +6,16 @@ import { solve } from '../src/solver/solve.ts';
 import { allFeatures, type Request } from '../test/generate/all-features.ts';
 import { largerSnapshot } from '../test/generate/larger-snapshot.ts';
 import { mixedOptions, mixedSnapshot } from '../test/generate/mixed-question.ts';
+import { routedRequest } from '../test/generate/routing.ts';
 import { tinySnapshot } from '../test/generate/tiny-snapshot.ts';
 import { onThreads, range } from './on-threads.ts';
 
 /**
  * `npm run test:fuzz [-- FIRST COUNT]`: runs all strategies on generated snapshots with all rules mixed. The
- * checker must accept every plan. The default is 800 seeds from 0, or 10,000 with RESTOW_LONG. Odd seeds give
+ * checker must accept every plan. The default is 300 seeds from 0, or 10,000 with RESTOW_LONG. Odd seeds give
  * tiny snapshots, even ones larger. `ilp` solves every fifth tiny one, and `exact` all tiny ones and every
- * fourth larger one. Every seventh seed adds pending pods, the reserve, commitments and cards.
+ * fourth larger one. Two seeds in seven add pending pods, the reserve, commitments, cards and group limits, and one
+ * in eleven has local routing.
  */
 
 /** Enough to prove most tiny instances optimal. The test needs plans, not proofs. */
@@ -23,7 +25,12 @@ const ILP_EVERY = 10;
 const EXACT_EVERY = 8;
 const ALL_FEATURES_EVERY = 7;
 /** The minimum percentage of plans that must move a replica. */
-const LEAST_MOVING = 10;
+const LEAST_MOVING = 50;
+const ROUTED_EVERY = 11;
+/** Most draws let nothing move, so a seed draws again until a short search finds a move. */
+const DRAWS = { most: 30, workLimit: 5_000 };
+/** These seeds keep their first draw, which also tests requests where no move is allowed, or none is easy to find. */
+const UNSCREENED_EVERY = 13;
 
 interface Result {
   seed: number;
@@ -35,14 +42,32 @@ interface Result {
   severalSlots: number;
 }
 
-const [first = 0, count = process.env['RESTOW_LONG'] ? 10_000 : 800] = process.argv.slice(2).map(Number);
+const [first = 0, count = process.env['RESTOW_LONG'] ? 10_000 : 300] = process.argv.slice(2).map(Number);
 const engine = createEngine(loadHighsNode);
 const total = { plans: 0, moving: 0, saving: 0, severalSlots: 0 };
 
-function requestOf(seed: number): Request {
-  if (seed % ALL_FEATURES_EVERY === 0) return allFeatures(seed, seed % 2 ? 'tiny' : 'larger');
-  const snapshot = mixedSnapshot(seed % 2 ? tinySnapshot(seed) : largerSnapshot(seed), seed);
+/** The seed chooses the kinds of rules, so a further attempt has the same kinds on another cluster. */
+function drawn(seed: number, attempt: number): Request {
+  const [isTiny, inner] = [seed % 2 === 1, seed + 1_000_003 * attempt];
+  if (seed % ROUTED_EVERY === 0)
+    return isTiny ? routedRequest(inner, 4, [2, 2]) : routedRequest(inner, 8, [3, 4, 3]);
+  if (seed % ALL_FEATURES_EVERY < 2) return allFeatures(inner, isTiny ? 'tiny' : 'larger');
+  const snapshot = mixedSnapshot(isTiny ? tinySnapshot(inner) : largerSnapshot(inner), seed);
   return { snapshot, options: mixedOptions(snapshot, seed) };
+}
+
+async function requestOf(seed: number): Promise<Request> {
+  for (let attempt = 0; attempt < DRAWS.most && seed % UNSCREENED_EVERY > 0; attempt++) {
+    const { snapshot, options } = drawn(seed, attempt);
+    const brief = {
+      ...options,
+      strategy: options.makeRoom ? 'auto' : 'search',
+      workLimit: DRAWS.workLimit,
+    } as const;
+    const { plan, rejected } = await solve(snapshot, brief, engine, 'fuzz');
+    if (plan.slots.length > 0 || rejected.length > 0) return { snapshot, options };
+  }
+  return drawn(seed, 0);
 }
 
 /** Whether a plan whose only goal is the bill raises it. Traffic charges are left out, since the objective rounds them. */
@@ -54,7 +79,7 @@ function raisesBill({ options, bill }: Plan): boolean {
 
 async function fuzz(seed: number): Promise<Result> {
   const result: Result = { seed, rejected: [], plans: 0, moving: 0, saving: 0, severalSlots: 0 };
-  const { snapshot, options } = requestOf(seed);
+  const { snapshot, options } = await requestOf(seed);
   for (const strategy of STRATEGIES.slice(0, options.makeRoom ? 1 : undefined)) {
     if (strategy === 'ilp' && seed % ILP_EVERY !== 1) continue;
     if (strategy === 'exact' && seed % 2 === 0 && seed % EXACT_EVERY > 0) continue;
