@@ -97,10 +97,16 @@ class TableReader {
     };
   }
 
-  #add({ node, deprecated, currency, ...row }: JsonRecord, prices: readonly JsonRecord[], fail: Fail): void {
+  #add(
+    { node: cell, deprecated, currency, ...row }: JsonRecord,
+    prices: readonly JsonRecord[],
+    fail: Fail,
+  ): void {
     if (currency) this.#currencies.add(`${currency}`.toUpperCase());
     if (this.#currencies.size > 1) fail(`prices are in both ${[...this.#currencies].join(' and ')}`);
-    if (typeof node === 'string') {
+    if (typeof cell === 'string') {
+      // An apostrophe keeps a name such as 10.0.0.1 text in a spreadsheet.
+      const node = cell.replace(/^'/, '');
       const amount = `${prices[0]?.['pricePerHour'] ?? ''}`;
       if ((this.#nodePrices.get(node) ?? amount) !== amount) fail(`${node} has two prices`);
       this.#nodePrices.set(node, amount);

@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+681ab6e9f538';
+export const SOLVER_VERSION = '0.3.0+371587cc3a83';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+805ad2471d7f';
+export const CONVERTER_VERSION = '0.3.0+5e1bdc4dd988';

@@ -140,6 +140,7 @@ export const planning: Cases = {
 
     await button(page, 'Change options').click();
     const type = items[0].metadata.labels['node.kubernetes.io/instance-type'];
+    assert.ok((await downloaded(page, 'Download these prices to edit')).includes(`\n${type},`));
     await upload(
       page,
       'prices.csv',

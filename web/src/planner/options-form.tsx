@@ -4,6 +4,8 @@ import { isRecord } from '../../../src/input/record.ts';
 import { permitsRestarts } from '../../../src/model/options/restarts.ts';
 import { DEFAULT_WORK_LIMIT, MAX_WORK_LIMIT, type Options } from '../../../src/model/options.ts';
 import { POLICY_PINS } from '../../../src/model/warnings/assumptions.ts';
+import { download } from '../ui/download.ts';
+import { pricesCsv } from './prices-csv.ts';
 import type { Attempt, Run } from './use-planner.ts';
 
 const EFFORTS = new Map([
@@ -201,6 +203,9 @@ export function OptionsForm({
                 }}
               />
             </label>
+            <button type="button" onClick={() => download('prices.csv', pricesCsv(run.report))}>
+              Download these prices to edit
+            </button>
             <span class="muted">
               {input.prices?.name ?? (
                 <>

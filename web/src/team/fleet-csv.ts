@@ -1,13 +1,5 @@
-import { stringify } from 'csv-stringify/browser/esm/sync';
 import type { Deployment } from '../../../sdk/typescript/src/index.ts';
-
-/** A spreadsheet reads names such as `007`, `1e5`, `mar-1` or `true` as numbers, dates or truth values. */
-const READ_AS_VALUE = /^(\d|(true|false)$|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-.]?\d)/i;
-
-/** An apostrophe keeps a cell text. Amounts get none, so that a negative one stays a number. */
-function asText(text = ''): string {
-  return /^[=+\-@\t\r＝＋－＠]/.test(text) || READ_AS_VALUE.test(text) ? `'${text}` : text;
-}
+import { asText, csvOf } from '../ui/csv.ts';
 
 export function fleetCsv(deployments: readonly Deployment[]): string {
   const rows = deployments.map(({ name, snapshot, overview }) => ({
@@ -23,5 +15,5 @@ export function fleetCsv(deployments: readonly Deployment[]): string {
     waitingApprovals: overview?.waitingApprovals,
     updatedAt: snapshot.confirmedAt,
   }));
-  return stringify(rows, { header: true, bom: true, record_delimiter: 'windows' });
+  return csvOf(rows);
 }
