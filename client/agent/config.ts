@@ -72,6 +72,7 @@ export const Config = z.strictObject({
     movesPerReplica: z.int().min(1).optional(),
     windows: z.array(WindowText).optional(),
     soak: DurationText.optional(),
+    memberWait: DurationText.optional(),
     interval: z
       .string()
       .refine((text) => (parseDays(text) ?? 0) >= 1_000, 'not a duration of at least 1s, such as 5m')
@@ -141,6 +142,7 @@ export const DEFAULT_POLICY = {
   surplusFor: '10m',
   cooldown: '1h',
   jobWait: '20m',
+  memberWait: '3m',
   minimumSaving: '1%',
   maxUnreadyNodes: '20%',
   workLimit: 5_000_000,
@@ -188,6 +190,7 @@ export function agentConfig(file: string): AgentConfig {
   const {
     windows,
     soak,
+    memberWait,
     interval,
     surplusFor,
     cooldown,
@@ -237,6 +240,7 @@ export function agentConfig(file: string): AgentConfig {
     terms: {
       ...(windows && { windows }),
       ...(soak !== undefined && { soak: milliseconds(soak) }),
+      memberWait: milliseconds(memberWait),
       ...(open && { open }),
       ...(emptied && { emptied }),
       ...(mode === 'automatic' && emptied && { timeouts: { drain: DRAIN_BESIDE_AUTOSCALER_MS } }),

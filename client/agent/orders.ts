@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import type { Plan } from '../../src/model/plan.ts';
 import { countsOf, occupiedNodes } from '../../src/model/replicas/placement.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
@@ -30,6 +31,7 @@ import { holdInRun, holdOf } from './holds.ts';
 import { type LastPlan, Ledger, type Order } from './ledger.ts';
 import { checkedRun } from './preflight.ts';
 import { removalsOf } from './removals.ts';
+import { riskLines } from './risks.ts';
 import { ClaimLost, type Service } from './service.ts';
 import { recordAgentEvent } from './status.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
@@ -173,7 +175,10 @@ export class Orders {
     const validated = validatePlan(plan, state, config, await this.#ledger.movedToday());
     if (typeof validated === 'string') return { why: validated };
     const checked = await checkedRun(this.#kube, validated.commission, state.collected, config.policy);
-    if (!(checked instanceof Failure)) return { ...validated, commission: checked };
+    if (!(checked instanceof Failure)) {
+      for (const line of riskLines(plan as Plan, state.snapshot)) this.#terminal.say(line);
+      return { ...validated, commission: checked };
+    }
     const workloads = checked instanceof SuccessorsRefused ? checked.workloads : [];
     return {
       why: checked.message,

@@ -38,7 +38,7 @@ export class RunGates {
       const rest = async (signal: AbortSignal): Promise<void> => {
         // The journal names the soak only once the pods are read, so every restart after that is seen.
         await this.#wait('soak', milliseconds);
-        await this.#sleep(milliseconds, signal);
+        await sleepInRun(this.#context, milliseconds, signal);
       };
       const fault = await soak(kube, slotGroups(journal.underWay), rest, say).catch((error: unknown) => {
         if (!(error instanceof ApiError)) throw error;
@@ -74,7 +74,7 @@ export class RunGates {
       `Waiting for the maintenance window, which opens in ${durationText(left)} (${new Date(opening).toLocaleString()})`,
     );
     await this.#wait('window', left);
-    await this.#sleep(left);
+    await sleepInRun(this.#context, left);
     await this.#assertNoHold();
   }
 
@@ -106,21 +106,22 @@ export class RunGates {
     const until = new Date(Date.now() + milliseconds).toISOString();
     return this.#context.journal.write({ waits: { for: what, until } });
   }
+}
 
-  /** Sleeps under the lease until the time is over or the signal comes. @throws Paused on a pause request */
-  async #sleep(milliseconds: number, signal?: AbortSignal): Promise<void> {
-    const { journal, lease } = this.#context;
-    // The wall clock keeps running while the machine sleeps, so the window is not missed.
-    const end = Date.now() + milliseconds;
-    for (let asked = Date.now(); Date.now() < end && !signal?.aborted; ) {
-      lease.assert();
-      if (Date.now() - asked > PAUSE_CHECK_MS) {
-        if (await journal.isPauseRequested()) await pause(journal, 'a pause was requested');
-        asked = Date.now();
-      }
-      await sleep(Math.min(LOOK_MS, end - Date.now()), undefined, signal && { signal }).catch(
-        () => undefined,
-      );
+/** Sleeps under the lease until the time is over or the signal comes. @throws Paused on a pause request */
+export async function sleepInRun(
+  { journal, lease }: RunContext,
+  milliseconds: number,
+  signal?: AbortSignal,
+): Promise<void> {
+  // The wall clock keeps running while the machine sleeps, so the window is not missed.
+  const end = Date.now() + milliseconds;
+  for (let asked = Date.now(); Date.now() < end && !signal?.aborted; ) {
+    lease.assert();
+    if (Date.now() - asked > PAUSE_CHECK_MS) {
+      if (await journal.isPauseRequested()) await pause(journal, 'a pause was requested');
+      asked = Date.now();
     }
+    await sleep(Math.min(LOOK_MS, end - Date.now()), undefined, signal && { signal }).catch(() => undefined);
   }
 }

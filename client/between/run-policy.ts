@@ -14,6 +14,8 @@ const TIMEOUTS = ['ready', 'eviction', 'drain'] as const;
 export interface RunPolicy {
   /** Milliseconds for which moved workloads must stay Ready before the next slot. */
   readonly soak?: number;
+  /** Milliseconds for which a restarted member of a replicated group must stay Ready before the next one goes. */
+  readonly memberWait?: number;
   /** Maintenance windows in the format of `parseWindow`. Without any, slots begin at any time. */
   readonly windows?: readonly string[];
   /** A command that exits with 0 when the cluster is healthy. */
@@ -48,6 +50,7 @@ export function timeoutsOf(values: TimeoutValues): GivenTimeouts {
 
 export const TERMS_FLAGS = {
   soak: { type: 'string' },
+  'member-wait': { type: 'string' },
   window: { type: 'string', multiple: true },
   health: { type: 'string' },
   'health-query': { type: 'string' },
@@ -58,6 +61,7 @@ export const TERMS_FLAGS = {
 } as const;
 
 export const TERMS_HELP = `  --soak DURATION      after each slot, moved workloads must stay Ready this long, such as 10m
+  --member-wait DURATION  a database's restarted member must stay Ready this long before the next goes (1m)
   --window WINDOW      start slots only within "Mon-Fri 22:00-05:00 Europe/Berlin"; repeatable
   --health COMMAND     must exit with 0 before the first slot and after each one
   --health-query PROMQL --prometheus URL  the same as a query; every value must be non-zero
@@ -68,6 +72,7 @@ export const TERMS_HELP = `  --soak DURATION      after each slot, moved workloa
 export interface TermsValues extends TimeoutValues {
   readonly adopt?: boolean | undefined;
   readonly soak?: string | undefined;
+  readonly 'member-wait'?: string | undefined;
   readonly window?: readonly string[] | undefined;
   readonly health?: string | undefined;
   readonly 'health-query'?: string | undefined;
@@ -84,9 +89,13 @@ export interface TermsValues extends TimeoutValues {
 export function termsOf(values: TermsValues, before: RunPolicy = {}): RunPolicy {
   const { health, prometheus, 'health-query': query, emptied, open } = values;
   const errors: string[] = [];
-  const soak = values.soak === undefined ? undefined : parseDuration(values.soak);
-  if (values.soak !== undefined && soak === undefined)
-    errors.push(`--soak must be a duration such as 10m or 1h30m, not ${values.soak}`);
+  const [soak, memberWait] = (['soak', 'member-wait'] as const).map((flag) => {
+    const text = values[flag];
+    const duration = text === undefined ? undefined : parseDuration(text);
+    if (text !== undefined && duration === undefined)
+      errors.push(`--${flag} must be a duration such as 10m or 1h30m, not ${text}`);
+    return duration;
+  });
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const windows = values.window?.map((text) => parseWindow(text, zone)) ?? [];
   for (const window of windows) if (typeof window === 'string') errors.push(`--window: ${window}`);
@@ -96,6 +105,7 @@ export function termsOf(values: TermsValues, before: RunPolicy = {}): RunPolicy 
   const timeouts = { ...before.timeouts, ...timeoutsOf(values) };
   const given: Partial<RunPolicy> = {
     ...(soak !== undefined && { soak }),
+    ...(memberWait !== undefined && { memberWait }),
     ...(windows.length > 0 && { windows: windows.map((window) => (window as { text: string }).text) }),
     ...(health !== undefined && { health }),
     ...(query !== undefined && prometheus !== undefined && { healthQuery: { prometheus, query } }),

@@ -121,7 +121,11 @@ ${EXECUTION_HELP}`,
     const runSpec = { ...planned, approval: repaired.approval };
     const remaining = [
       ...repaired.slots,
-      ...withoutPods(repaired.deferred, ({ workload }) => repaired.staying.has(workload)),
+      ...withoutPods(
+        repaired.deferred,
+        ({ workload, from }) =>
+          repaired.staying.has(workload) || repaired.skipped.get(from)?.isTemporary === false,
+      ),
     ];
     terminal.out(
       difference(plan, remaining, await cautions(kube, cluster, repaired)) + outlook(runSpec, repaired),

@@ -9,6 +9,7 @@ import { describeReturnedPods } from './decide/recreate/steps.ts';
 import type { Stage } from './decide/step.ts';
 import { idleNodes } from './end-run.ts';
 import { Stuck, Unsafe } from './errors.ts';
+import { gatheredByScheduler } from './guard/members.ts';
 import { assertReplacements } from './guard/removal.ts';
 import type { Journal, UnderWay } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
@@ -66,6 +67,7 @@ export async function moveBatch(
   const emptied = isSlotDone ? journal.runSpec.slots[slot].emptied : [];
   await disarmGate();
   await restoreSurvivors(batch, underWay);
+  for (const line of gatheredByScheduler(batch, groups)) batch.say(line);
   await awaitBalancers(batch, groups);
   await awaitTermination(batch, groups, emptied);
   await awaitDetachment(batch, emptied);
@@ -125,7 +127,8 @@ async function undo(
   for (const pod of failedReplacements(groups, batch.pods.all))
     await evict(kube, pod).catch(throwUnlessOutdated);
   await restoreSurvivors(batch, underWay);
-  for (const line of describeReturnedPods(batch.pods.all, groups)) say(line);
+  for (const line of [...describeReturnedPods(batch.pods.all, groups), ...gatheredByScheduler(batch, groups)])
+    say(line);
   await journal.write({ stage: undefined }, { ...underWay, groups: [] });
   SLOTS_TAKEN_BACK.add();
 }

@@ -3,6 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Move } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
+import { durationText } from '../between/duration-text.ts';
+import { sleepInRun } from '../between/run-gates.ts';
 import { type Collected, collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
 import type { RunContext } from './context.ts';
@@ -12,9 +14,10 @@ import { neededNodes } from './nodes/retention.ts';
 import { namespaceOf } from './observe/lookup.ts';
 import { nodeNamed } from './observe/nodes.ts';
 import { listServices, type Services } from './observe/services.ts';
-import { approvalOf, movesOf } from './plan/approval.ts';
+import { approvalOf, movesOf, type RunSlot } from './plan/approval.ts';
 import { batchesOf, evictionsConflict } from './plan/batches.ts';
-import { type Repaired, repair } from './plan/repair.ts';
+import { Members } from './plan/members.ts';
+import { isValid, type Repaired, repair } from './plan/repair.ts';
 import { type RepairInput, repairInputOf } from './plan/repair-input.ts';
 import { placementOf } from './plan/run-spec.ts';
 import { sourceNodesOf } from './plan/run-start.ts';
@@ -29,6 +32,7 @@ export interface Batch {
   readonly moves: readonly Move[];
   readonly collected: Collected;
   readonly ungated: string | undefined;
+  readonly members: Members;
 }
 
 /** Brings the journal's plan in line with the cluster before each batch. */
@@ -41,6 +45,8 @@ export class Reconciler {
   readonly #context: RunContext;
   #services: Services | undefined;
   #waitedMs = 0;
+  /** The wait for recovering members since the last batch. */
+  #recoveringMs = 0;
   #lastLogged = '';
   #last: { readonly input: Omit<RepairInput, 'start'>; readonly repaired: Repaired } | undefined;
 
@@ -66,32 +72,36 @@ export class Reconciler {
     const collected = await awaitWithdrawnCopies(this.#context, known?.isFresh ? known : await collect(kube));
     const state = read(collected, runSpec.prices, 'the cluster');
     this.#services ??= await listServices(kube);
-    const repaired = await this.#repair(
-      repairInputOf(
-        state,
-        runSpec,
-        progress,
-        {
-          ungated,
-          services: this.#services,
-          contested: this.contested,
-          refused: this.refused,
-        },
-        this.undone,
-      ),
+    const input = repairInputOf(
+      state,
+      runSpec,
+      progress,
+      {
+        ungated,
+        services: this.#services,
+        contested: this.contested,
+        refused: this.refused,
+      },
+      this.undone,
     );
+    const repaired = await this.#repair(input);
     await lease.hold();
     if (approval.isStrict && repaired.drift.length > 0)
       return pause(
         journal,
         `the plan no longer fits the cluster, and --strict forbids repairs: ${repaired.drift[0]}`,
       );
-    const conflict = ungated === undefined ? undefined : evictionsConflict(state.snapshot);
-    const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize, conflict, {
+    const members = new Members(state, runSpec);
+    const competes = ungated === undefined ? undefined : evictionsConflict(state.snapshot);
+    const conflict = (a: Move, b: Move): boolean => members.arePeers(a, b) || (competes?.(a, b) ?? false);
+    const { due = [], early = [] } = Object.groupBy(repaired.slots[0]?.moves ?? [], (move) =>
+      members.dueAt(move) > kube.now ? 'early' : 'due',
+    );
+    const batches = batchesOf(due, collected, approval.batchSize, conflict, {
       sources: approval.nodesPerBatch,
       services: this.#services,
     });
-    await this.#record(repaired, batches.flat(), state.snapshot);
+    await this.#record(repaired, [...batches.flat(), ...early], state.snapshot);
     const isCordoned = (name: string) => nodeNamed(collected.all('Node'), name)?.spec?.unschedulable;
     // The run's cordons must not keep other pods Pending.
     const needed = neededNodes(collected, approval);
@@ -102,10 +112,50 @@ export class Reconciler {
       { journal },
     );
     const [moves] = batches;
-    if (moves === undefined) return this.#wait(repaired, needed, startedAt);
+    if (moves === undefined)
+      return early.length > 0
+        ? this.#keepPace(members, input, repaired)
+        : this.#wait(repaired, needed, startedAt);
+    this.#recoveringMs = 0;
     // A repair has brought in a namespace that the sweeper may not cover.
     if (moves.some((move) => !namespaces.includes(namespaceOf(move)))) return this.next(collected);
-    return { moves, collected, ungated };
+    return { moves, collected, ungated, members };
+  }
+
+  /** The rest of the slot waits for recovering members. Later moves go first, if the checker accepts that order. */
+  async #keepPace(members: Members, input: RepairInput, { slots: rest }: Repaired): Promise<'again'> {
+    const { kube, journal, patience: timeouts, say } = this.#context;
+    const reordered = input.approval.isStrict ? undefined : members.overtaking(rest, kube.now);
+    if (reordered && isValid({ ...input, slotsLeft: reordered.length }, reordered))
+      return this.#reorder(reordered);
+    const [first] = rest[0].moves.toSorted((a, b) => members.dueAt(a) - members.dueAt(b));
+    if (this.#recoveringMs > members.waitMs + timeouts.ready)
+      return pause(journal, `the members of ${first.workload} do not stay Ready`);
+    const left = Math.min(members.dueAt(first) - kube.now, members.waitMs + 1000);
+    say(`Waiting ${durationText(left)} for ${first.workload} to recover before its next member restarts`);
+    await journal.write({ waits: { for: 'recovery', until: new Date(Date.now() + left).toISOString() } });
+    await sleepInRun(this.#context, left);
+    this.#recoveringMs += left;
+    return 'again';
+  }
+
+  /** Ends the current slot where it stands. The slots that this adds do not count against the run's allowance. */
+  async #reorder(rest: readonly RunSlot[]): Promise<'again'> {
+    const { journal } = this.#context;
+    const { slots: planned } = journal.runSpec;
+    const { slot, moved = 0 } = journal.progress;
+    const done = [
+      ...planned.slice(0, slot),
+      ...(moved > 0 ? [{ moves: planned[slot].moves.slice(0, moved), emptied: [] }] : []),
+    ];
+    const slots = [...done, ...rest];
+    const { maxSlots, ...limits } = approvalOf(journal.runSpec);
+    const approval = {
+      ...limits,
+      ...(maxSlots !== undefined && { maxSlots: maxSlots + slots.length - planned.length }),
+    };
+    await journal.revise({ slots, approval }, { slot: done.length, moved: 0 });
+    return 'again';
   }
 
   /** A waiting run looks at the cluster every few seconds, and searches again only if it has changed. */

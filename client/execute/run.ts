@@ -120,7 +120,7 @@ export class Run {
   }
 
   /** Journals the batch before its first write to a workload, and then applies it. */
-  async #beginBatch({ moves, collected, ungated }: Batch): Promise<void> {
+  async #beginBatch({ moves, collected, ungated, members }: Batch): Promise<void> {
     const { kube, journal, lease, say } = this.#context;
     const { run, slot, moved = 0, batches = 0 } = journal.progress;
     const { slots } = journal.runSpec;
@@ -144,7 +144,7 @@ export class Run {
       collected,
       ungated,
       this.#reconciler.contested,
-    );
+    ).map((group) => members.describe(group));
     const earlier = moved > 0 ? slotGroups(journal.underWay) : [];
     await journal.write(
       { stage: 'arrive', batches: batches + 1 },

@@ -34,6 +34,7 @@ import { CsiDrivers } from './volumes/csi-drivers.ts';
 import { DiskSupport } from './volumes/disk-kinds.ts';
 import { PersistentVolumes } from './volumes/persistent-volumes.ts';
 import { type SnapshotWarning, Warnings } from './warnings.ts';
+import { markMembers } from './workloads/members.ts';
 import { Owners } from './workloads/owners.ts';
 import { type PlacedWorkload, toWorkloads } from './workloads/workloads.ts';
 
@@ -139,6 +140,7 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const spotNodes = new Set([...nodes.values()].filter(isSpot).map(({ name }) => name));
   const taints = [...nodes.values()].flatMap((node) => node.taints);
   const workloads = toWorkloads(placed, { taints: distinct(taints), spotNodes, platforms }, warnings);
+  markMembers(workloads, budgets, !unpin.includes('primary'));
   const disruptionBudgets = disruptionBudgetsOf(budgets, workloads);
   const all = [...nodes.values()];
   const prices = new Prices(given, warnings, all);

@@ -35,13 +35,14 @@ function carriedOut(workload: Workload, moves: readonly Move[]): Workload['repli
   // Replicas omit what their workload states. A moved replica gets the workload's requests, but keeps its observed
   // peak.
   return replicas.map(
-    ({ name, movable, movableReason, pins, variant: { requests, peak, volumes, device } = {} }) => ({
+    ({ name, movable, movableReason, pins, variant: { requests, peak, volumes, device, primary } = {} }) => ({
       name,
       node: nodes.get(name) as string,
       ...(!movable && workload.movable !== false && { movable }),
       ...(movableReason !== workload.movableReason && reasonFields({ movableReason, pins })),
       ...(requests && !moved.has(name) && { requests }),
       ...(device !== undefined && !moved.has(name) && { device }),
+      ...(primary && { primary }),
       ...(peak && { peak }),
       ...(volumes && { volumes }),
     }),

@@ -57,6 +57,8 @@ export const WARNING_CODES = [
   'hints-off',
   'hints-changed',
   'stopped-short',
+  'failover',
+  'gathered-majority',
 ] as const;
 export const Warning = z
   .strictObject({ code: z.enum(WARNING_CODES), subject: z.string(), ...WARNING_FACTS, message: z.string() })

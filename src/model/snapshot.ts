@@ -127,6 +127,12 @@ export const PlacedReplica = z
       .max(MAX_DEVICES - 1)
       .optional()
       .describe("Which of its node's `devices` it uses, from 0. Default: the fullest that has room."),
+    primary: z
+      .boolean()
+      .optional()
+      .describe(
+        "With mode `recreate`: it takes its group's writes, so the option `restarts` does not move it. Default false.",
+      ),
     peak: ObservedPeak.optional().describe(
       'Observed peak usage of this replica. After a move, the highest peak of its workload applies.',
     ),
@@ -197,6 +203,13 @@ export const Workload = z
     restartGroup: PlainName.optional().describe(
       'With mode `recreate`: other Ready replicas serve while one restarts, and the owner allows evictions. The option `restarts` moves one replica per slot of the workloads in a namespace that share this name.',
     ),
+    memberOf: z
+      .array(PlainName)
+      .meta({ maxItems: 10 })
+      .optional()
+      .describe(
+        'With mode `recreate`: its replicated groups in its namespace, for the option `keepMajority`. Default: its `restartGroup` or else its name, and each disruption budget that lists it.',
+      ),
     restarts: z
       .literal('evictable')
       .optional()

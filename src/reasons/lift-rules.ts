@@ -17,6 +17,7 @@ import { nodeAffinity, nodePorts, taintToleration } from './rules/selection.ts';
 import {
   drain,
   headroom,
+  keepMajority,
   keepSpread,
   nodesPerSlot,
   poolMinimum,
@@ -57,6 +58,7 @@ export const LIFT_RULES: readonly LiftRule[] = [
   nodeUnschedulable,
   replicaLoad,
   keepSpread,
+  keepMajority,
   headroom,
   gpuHeadroom,
   reserve,

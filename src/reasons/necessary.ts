@@ -32,7 +32,7 @@ export function hostsOf(request: PlanRequest): Hosts {
   const { snapshot, options } = request;
   const { nodes, workloads } = resolveExclusion(snapshot, options);
   const hosted = snapshot.workloads.flatMap((workload): Hosted[] => {
-    const movableCounts = movableCountsOf(workload);
+    const movableCounts = movableCountsOf(workload, undefined, options);
     return [...countsOf(workload)].map(([node, count]) => ({
       workload: workloadKey(workload),
       node,

@@ -8,7 +8,7 @@ import { isItemized } from '../model/bill/statement.ts';
 import { money } from '../model/decimal.ts';
 import { inForce, targetNodes } from '../model/options/in-force.ts';
 import { isInPool } from '../model/options/pools.ts';
-import { forbiddenRestarts } from '../model/options/restarts.ts';
+import { forbiddenRestarts, staysAsPrimary } from '../model/options/restarts.ts';
 import type { Plan } from '../model/plan.ts';
 import { judged, refusing } from '../model/problem/repair.ts';
 import { requestUnits } from '../model/problem/request-units.ts';
@@ -145,6 +145,7 @@ class FinalPlacement {
       if (!replica.movable)
         return `${key} is pinned${replica.movableReason ? ` (${replica.movableReason})` : ''}`;
       if (this.#excluded.has(key)) return `${key} is excluded from planning`;
+      if (staysAsPrimary(workload, replica.variant, this.#plan.options)) return `${key} is pinned (primary)`;
       return this.#mayNotRestart(workload) ? `${key} moves only with a restart` : [];
     });
     const more = pins.length > 1 ? `, and ${counted(pins.length - 1, 'more pods')} cannot move` : '';

@@ -161,11 +161,14 @@ function bindingDowntimeOptions(
   ];
 }
 
-/** `keepSpread` may exclude a better plan if it restricts some workload and the plan is above the trivial bound. */
+/** `keepSpread` and `keepMajority` may exclude a better plan if they restrict a workload and the plan is above the trivial bound. */
 function bindingSpreadOption(problem: Problem, schedule: Schedule): string[] {
-  if (!problem.domainRules.some(({ rule }) => rule === 'keep-spread')) return [];
+  const binding = Object.entries({ keepSpread: 'keep-spread', keepMajority: 'keep-majority' }).flatMap(
+    ([option, name]) => (problem.domainRules.some(({ rule }) => rule === name) ? option : []),
+  );
+  if (binding.length === 0) return [];
   const levels = levelsOf(problem, evaluate(problem, schedule));
-  return isProved(levels, trivialBounds(problem)) ? [] : ['keepSpread'];
+  return isProved(levels, trivialBounds(problem)) ? [] : binding;
 }
 
 /** The options that are listed as binding whenever they are set, because no bound shows that they cost nothing. */

@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+371587cc3a83';
+export const SOLVER_VERSION = '0.3.0+f04855e0ab24';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+5e1bdc4dd988';
+export const CONVERTER_VERSION = '0.3.0+53f5a6d098f6';

@@ -11,6 +11,9 @@ export const PROGRAM = bundled();
 /** A client that runs longer than this is killed, and its output is shown. */
 const LIMIT_MS = 300_000;
 
+/** Flags and values for every `apply` that does not give its own. */
+export const APPLY_FLAGS = new Map<string, string>();
+
 export interface Ended {
   /** Null when it was killed. */
   readonly code: number | null;
@@ -24,7 +27,8 @@ export function startClient(
   args: readonly string[],
   limit = LIMIT_MS,
 ): { process: ChildProcess; ended: Promise<Ended> } {
-  const child = spawn(process.execPath, [PROGRAM, ...args], {
+  const added = [...APPLY_FLAGS].filter(([flag]) => args[0] === 'apply' && !args.includes(flag));
+  const child = spawn(process.execPath, [PROGRAM, ...args, ...added.flat()], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: {
       ...process.env,

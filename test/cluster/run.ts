@@ -10,6 +10,7 @@ import { testAgent } from './agent/plans.ts';
 import { testStateful } from './agent/stateful.ts';
 import { testUnattended } from './agent/unattended.ts';
 import { ADMISSION } from './busy/admission.ts';
+import { DATABASES, UNGATED_DATABASES } from './busy/databases.ts';
 import { dayAfter } from './busy/day-after.ts';
 import { DRIFT } from './busy/drift.ts';
 import { GUARD } from './busy/guard.ts';
@@ -24,6 +25,7 @@ import { UPGRADE } from './busy/upgrade.ts';
 import { WAITS } from './busy/waits.ts';
 import { Cases } from './cases.ts';
 import { testChurn } from './churn/churn.ts';
+import { APPLY_FLAGS } from './client.ts';
 import { testBookmarks } from './facts/bookmarks.ts';
 import { testFacts } from './facts/facts.ts';
 import { testKubeconfigs } from './kubeconfigs.ts';
@@ -45,6 +47,8 @@ const { values } = readFlags(process.argv.slice(2), {
   full: { type: 'boolean', default: false },
   only: { type: 'string' },
 });
+// Only the part `databases` tests the pace, which would add a minute for each member elsewhere.
+APPLY_FLAGS.set('--member-wait', '0s');
 const seed = Number(values.seed);
 const isFull = values.full;
 const cases = new Cases(new RegExp(values.grep));
@@ -67,6 +71,8 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['guard', () => playScenarios(cases, [...GUARD, ...ADMISSION], isFull)],
   ['drift', () => playScenarios(cases, [...DRIFT, ...NEW_NODES, ...UPGRADE], isFull)],
   ['reserve', () => playScenarios(cases, dayAfter(seed), isFull)],
+  ['databases', () => playScenarios(cases, [...DATABASES, ...UNGATED_DATABASES], isFull, WITHOUT_POLICIES)],
+  ['databases-gated', () => playScenarios(cases, DATABASES, isFull)],
   ['waits', () => playScenarios(cases, WAITS, isFull)],
   ['resume', () => playScenarios(cases, [...RESUME, ...KUBELET], isFull)],
   ['platforms', () => playScenarios(cases, platforms('1.34'), isFull, WITHOUT_POLICIES)],
@@ -107,7 +113,7 @@ async function facts(): Promise<void> {
 }
 
 /** These run with `--full`, or by name. */
-const SLOW = ['evict-churn', 'karpenter'];
+const SLOW = ['evict-churn', 'databases-gated', 'karpenter'];
 const open = values.only?.split(',') ?? [...PARTS.keys()].filter((name) => isFull || !SLOW.includes(name));
 const unknown = open.find((name) => !PARTS.has(name));
 if (unknown !== undefined)

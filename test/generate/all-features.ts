@@ -2,7 +2,7 @@ import type { Options } from '../../src/model/options.ts';
 import type { Node, Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { withBill, withCommitments } from './bill.ts';
 import { withGroupLimit, withSpot } from './choices.ts';
-import { drawnRestarts } from './kind-rules.ts';
+import { drawnRestarts, withMembers } from './kind-rules.ts';
 import { largerSnapshot } from './larger-snapshot.ts';
 import { drawnReserve, mixedOptions, mixedSnapshot } from './mixed-question.ts';
 import { type Random, random } from './random.ts';
@@ -32,7 +32,7 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
   const { openable: _, ...mixed } = isMixed ? mixedOptions(snapshot, inner) : ({} as Options);
   const restarts = draw.chance(0.3);
   const isEvictable = restarts && inner % 3 === 0;
-  if (restarts) snapshot = withRestarts(draw, snapshot, isEvictable);
+  if (restarts) snapshot = withMembers(withRestarts(draw, snapshot, isEvictable), inner);
   if (draw.chance(0.1)) snapshot = withSpot(snapshot, inner);
   const own = snapshot.nodes.length;
   const offered = draw.chance(0.5) ? offers(draw, snapshot) : [];

@@ -40,11 +40,29 @@ export function withKindRules(snapshot: Snapshot, seed: number): Snapshot {
   return withPeaks(withRestartGroups(withLimits(changed, seed), seed), seed);
 }
 
-/** Options that allow moves of mode recreate: `allowRecreate` (50), `restarts: replicated` (45), or both (5). */
-export function drawnRestarts(seed: number): Pick<Options, 'allowRecreate' | 'restarts'> {
+/** Options that allow moves of mode recreate: `allowRecreate` (50), `restarts: replicated` (45), or both (5). Half keep majorities apart. */
+export function drawnRestarts(seed: number): Pick<Options, 'allowRecreate' | 'restarts' | 'keepMajority'> {
+  const majority = random(seed + 81).chance(0.5) && { keepMajority: true };
   const draw = random(seed + 80);
-  if (draw.chance(0.5)) return { allowRecreate: true };
-  return { restarts: 'replicated', ...(draw.chance(0.1) && { allowRecreate: true }) };
+  if (draw.chance(0.5)) return { allowRecreate: true, ...majority };
+  return { restarts: 'replicated', ...majority, ...(draw.chance(0.1) && { allowRecreate: true }) };
+}
+
+/** Stated memberships and primaries, from a random stream of their own. */
+export function withMembers(snapshot: Snapshot, seed: number): Snapshot {
+  const draw = random(seed + 82);
+  const workloads = snapshot.workloads.map((workload) => {
+    const { mode, replicas } = workload;
+    if (mode !== 'recreate') return workload;
+    return {
+      ...workload,
+      ...(draw.chance(0.6) && { memberOf: draw.pick([['db'], ['db'], ['db', 'queue'], []]) }),
+      ...(Array.isArray(replicas) && {
+        replicas: replicas.map((each) => (draw.chance(0.2) ? { ...each, primary: true } : each)),
+      }),
+    };
+  });
+  return { ...snapshot, workloads };
 }
 
 function withRestartGroups(snapshot: Snapshot, seed: number): Snapshot {

@@ -1,4 +1,4 @@
-import type { Node } from '../../src/model/snapshot.ts';
+import type { Node, Snapshot } from '../../src/model/snapshot.ts';
 import type { Rule } from '../../src/model/violation.ts';
 import type { Deployed, Replica, SlotReplay } from './copies.ts';
 import { constraintPicks, constraintsOf, isCounted, place, required, termPicks } from './neighbours.ts';
@@ -36,6 +36,10 @@ export function podBreaches({ snapshot, options, replicas, slots }: Deployed, ad
     }
     for (const [subject, excess] of worst) if (excess > 0) add('topology-spread', i + 1, subject, excess);
     parted(slot, replicas, nodes, (subject, excess) => add('topology-spread', i + 1, subject, excess));
+    if (options.keepMajority)
+      outvoted(slot, groupsIn(snapshot, replicas), nodes, (subject, excess) =>
+        add('keep-majority', i + 1, subject, excess),
+      );
     if (options.keepSpread) gathered(slot, replicas, nodes, (subject) => add('keep-spread', i + 1, subject));
   }
 }
@@ -197,4 +201,54 @@ function gathered(
       if (now.size < Math.min(2, then.size)) found(`${workload} ${kind}`);
     }
   }
+}
+
+/** The replicas of each replicated group, without groups that repeat an earlier one. */
+function groupsIn(
+  { workloads, disruptionBudgets = [] }: Snapshot,
+  replicas: readonly Replica[],
+): [string, Replica[]][] {
+  const namesOf = new Map(
+    workloads
+      .filter(({ mode }) => mode === 'recreate')
+      .map(({ namespace = 'default', name, restartGroup, memberOf }) => {
+        const key = `${namespace}/${name}`;
+        const budgets = disruptionBudgets.filter((budget) =>
+          budget.workloads.some((ref) => [ref, `${budget.namespace ?? 'default'}/${ref}`].includes(key)),
+        );
+        const names = memberOf ?? [restartGroup ?? name, ...budgets.map((budget) => `${budget.name}.budget`)];
+        return [key, names.map((each) => `${namespace}/${each}`)];
+      }),
+  );
+  const all = [...new Set([...namesOf.values()].flat())]
+    .sort()
+    .map((name): [string, Replica[]] => [
+      name,
+      replicas.filter(({ workload }) => namesOf.get(workload)?.includes(name)),
+    ]);
+  const texts = all.map(([, members]) => members.map(({ workload }) => workload).join());
+  return all.filter((_, i) => texts.indexOf(texts[i]) === i);
+}
+
+function outvoted(
+  { happened, after }: SlotReplay,
+  groups: readonly [string, Replica[]][],
+  nodes: ReadonlyMap<string, Node>,
+  found: (subject: string, excess: number) => void,
+): void {
+  const kinds = {
+    nodes: (node = '') => node,
+    zones: (node = '') => nodes.get(node)?.labels?.['topology.kubernetes.io/zone'] ?? '',
+  };
+  for (const [name, members] of groups)
+    for (const [kind, of] of Object.entries(kinds)) {
+      const then = members.map(
+        (one) => members.filter((other) => of(other.origin) === of(one.origin)).length,
+      );
+      const now = members
+        .filter((one) => happened.some(({ replica }) => replica === one))
+        .map((one) => members.filter((other) => of(after.get(other)) === of(after.get(one))).length);
+      const excess = Math.max(...now) - Math.max(...then, (members.length - 1) >> 1);
+      if (excess > 0) found(`${name} ${kind}`, excess);
+    }
 }

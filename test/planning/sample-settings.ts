@@ -93,6 +93,7 @@ export const SAMPLE_SETTINGS: Record<SettingName, Sample> = {
   steps: { value: ['spot', 'arm'], text: 'spot,arm', flags: ['--steps', 'spot,arm'] },
   keepLatency: on('--keep-latency'),
   latencyFloorMicroseconds: scalar('--latency-floor', 2000),
+  keepMajority: on('--allow-majority', false),
   keepLoad: on('--allow-overload', false),
   keepSpread: on('--pack', false),
   savingCurve: on('--saving-curve'),

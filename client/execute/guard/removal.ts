@@ -5,7 +5,6 @@ import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import type { VerticalAutoscalers } from '../../../src/kubernetes/admission/vpa.ts';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
 import { MOVABLE, SAFE_TO_EVICT } from '../../../src/kubernetes/pins/annotations.ts';
-import { isPrimary } from '../../../src/kubernetes/pins/evictable.ts';
 import { isDoNotDisrupt } from '../../../src/kubernetes/pods/do-not-disrupt.ts';
 import { matches, readSelector } from '../../../src/kubernetes/scheduling/label-selector.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
@@ -20,6 +19,7 @@ import { isOfOneVersion } from '../observe/owners.ts';
 import { isAvailable, isLive, isReady, nameOf, uidOf } from '../observe/pods.ts';
 import { type Group, podMovesOf, stopsFirst } from '../plan/group.ts';
 import { admissionLoss } from './admission-loss.ts';
+import { assertNoPrimary, recoveringPeer } from './members.ts';
 import { successorRefusal } from './successor.ts';
 
 /**
@@ -49,13 +49,14 @@ export async function guardRemovals(
   if (
     isWarmingUp ||
     isChanging ||
+    recoveringPeer(batch, group, kube.now) !== undefined ||
     (await batch.proxyDelay?.isOver([...copiesOf(group, live).values()], group)) === false ||
     (group.controller.kind === 'StatefulSet' && !(await isOfOneVersion(kube, group)))
   )
     return allowed.filter((step) => !isRemoval(step));
-  if (!(await isCacheCurrent(batch, group, live))) return allowed.filter((step) => !isRemoval(step));
+  if (!(await isCacheCurrent(batch, group, live, victims))) return allowed.filter((step) => !isRemoval(step));
   if (group.way === 'adopt') await assertBudgetsAllow(kube, group, victims);
-  if (stopsFirst(group.way)) await assertSuccessors(kube, group, victims);
+  if (stopsFirst(group.way)) await assertSuccessors(batch, group, victims);
   // The target nodes are read last, and from the API server, because a watch may lag.
   const names = new Set([...copiesOf(group, live).values()].flatMap(({ spec }) => spec?.nodeName ?? []));
   if (stopsFirst(group.way)) for (const { to } of podMovesOf(group)) names.add(to);
@@ -67,15 +68,16 @@ export async function guardRemovals(
   return allowed;
 }
 
-/** A watch may fail or hang, so the replacements are read from the API server. Newer ones go into the cache. */
+/** A watch may fail or hang, so the replacements, and a member that is to go, are read from the API server. Newer ones go into the cache. */
 async function isCacheCurrent(
   { kube, pods }: BatchContext,
   group: Group,
   live: readonly Pod[],
+  victims: readonly Pod[],
 ): Promise<boolean> {
   const path = `/api/v1/namespaces/${group.namespace}/pods?fieldSelector=metadata.name%3D`;
   const areSame = await Promise.all(
-    [...copiesOf(group, live).values()].map(async ({ metadata }) => {
+    [...copiesOf(group, live).values(), ...(group.replicated ? victims : [])].map(async ({ metadata }) => {
       const [current] = (await kube.get<{ items: Pod[] }>(`${path}${metadata?.name}`)).items;
       if (current !== undefined) pods.refresh(current);
       return current?.metadata?.resourceVersion === metadata?.resourceVersion;
@@ -89,13 +91,12 @@ async function isCacheCurrent(
 /**
  * A recreated pod is evicted before its successor exists.
  * @throws Unsafe when admission would refuse that successor, or confine it less
- * @throws Conflict when a failover has made an operator's pod the primary
+ * @throws Conflict when a failover has made the pod a primary
  */
-async function assertSuccessors(kube: Kube, group: Group, victims: readonly Pod[]): Promise<void> {
+async function assertSuccessors(batch: BatchContext, group: Group, victims: readonly Pod[]): Promise<void> {
   for (const pod of victims) {
-    if (group.operatedPods && isPrimary(Object.entries(pod.metadata?.labels ?? {})))
-      throw new Conflict(`${nameOf(pod)} must stay (primary)`);
-    const why = await successorRefusal(kube, group, pod);
+    assertNoPrimary(batch, group, pod);
+    const why = await successorRefusal(batch.kube, group, pod);
     if (why !== undefined)
       throw new Unsafe(`${nameOf(pod)} stays, because its successor fails a dry run: ${why}`);
   }

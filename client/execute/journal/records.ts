@@ -56,7 +56,7 @@ export interface Progress {
   readonly since?: string | undefined;
   /** The reason for a wait between slots. */
   readonly waits?:
-    | { readonly for: 'soak' | 'window' | 'commit' | 'drain' | 'nodes'; readonly until?: string }
+    | { readonly for: 'soak' | 'window' | 'commit' | 'drain' | 'nodes' | 'recovery'; readonly until?: string }
     | undefined;
   /** Why the run is paused. */
   readonly paused?: string | undefined;

@@ -12,7 +12,17 @@ import type { Group } from '../plan/group.ts';
 import { stopsFirst } from '../plan/group.ts';
 import { outageOfNamed } from './nodes.ts';
 import { podsOfDeployment } from './owners.ts';
-import { fatalReason, isGated, isLive, isReady, lastingReason, moveOf, runningMs, uidOf } from './pods.ts';
+import {
+  fatalReason,
+  isGated,
+  isLive,
+  isReady,
+  isSealedPod,
+  lastingReason,
+  moveOf,
+  runningMs,
+  uidOf,
+} from './pods.ts';
 
 /** Why a group makes no progress. */
 export interface WaitReason {
@@ -43,7 +53,7 @@ export function waitReasonOf(
   const waiting = pods.filter((pod) => isLive(pod) && !isReady(pod) && isAwaited(pod));
   const reasons = waiting.map((pod) => {
     const { metadata, spec } = pod;
-    const error = fatalReason(pod);
+    const error = isSealedPod(pod) ? 'sealed' : fatalReason(pod);
     const outage = spec?.nodeName === undefined ? undefined : outageOfNamed(nodes.all, spec.nodeName);
     const where =
       spec?.nodeName === undefined ? 'is not scheduled yet' : `is on ${spec.nodeName} and not Available yet`;

@@ -3,6 +3,7 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import type { OwnerReference } from 'kubernetes-types/meta/v1';
 import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isSealed } from '../../../src/kubernetes/pods/roles.ts';
 import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll, listPath, objectPath } from '../../cluster/resources.ts';
@@ -138,9 +139,17 @@ export function nameOf({ metadata }: Pick<Pod, 'metadata'>): string {
 /** Ready for at least `minReadySeconds`, as workload controllers count it. */
 export function isAvailable(pod: Pod, minReadySeconds: number | undefined, now: number): boolean {
   if (!isReady(pod)) return false;
-  const since = pod.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
-  // Timestamps are rounded down to seconds.
-  return !minReadySeconds || Date.parse(since ?? '') + (minReadySeconds + 1) * 1000 <= now;
+  return !minReadySeconds || readySince(pod) + minReadySeconds * 1000 <= now;
+}
+
+/** When the pod last became Ready, at the latest: timestamps are rounded down to seconds. NaN if it is not Ready. */
+export function readySince({ status }: Pod): number {
+  const ready = status?.conditions?.find(({ type, status }) => type === 'Ready' && status === 'True');
+  return Date.parse(ready?.lastTransitionTime ?? '') + 1000;
+}
+
+export function isSealedPod({ metadata }: Pod): boolean {
+  return isSealed(Object.entries(metadata?.labels ?? {}));
 }
 
 /** Whether the pod is terminating and still within its grace period, whose end is the deletion timestamp. */

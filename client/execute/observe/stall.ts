@@ -3,6 +3,7 @@ import type { ApiError } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import { Stuck } from '../errors.ts';
+import { recoveringPeer } from '../guard/members.ts';
 import type { Group } from '../plan/group.ts';
 import { budgetWaitReason, type WaitReason, waitReasonOf } from './blockers.ts';
 
@@ -30,6 +31,11 @@ export class Stall {
     return this.#reason ? `: ${this.#reason.why}` : '';
   }
 
+  #recovery(): WaitReason | undefined {
+    const peer = recoveringPeer(this.#batch, this.#group, this.#batch.kube.now);
+    return peer && { why: `${peer.metadata?.name} has not recovered yet`, isLasting: false };
+  }
+
   /**
    * Looks for the reason of a stall, at most once per `STALL_MS`.
    * @param lastStepAt when the last step was performed
@@ -49,7 +55,7 @@ export class Stall {
     const { kube, say } = this.#batch;
     const reason = refusal
       ? await budgetWaitReason(kube, this.#group.namespace, refusal)
-      : waitReasonOf(this.#batch, this.#group, this.#stage, observed, deployment);
+      : (waitReasonOf(this.#batch, this.#group, this.#stage, observed, deployment) ?? this.#recovery());
     this.#reason = reason;
     // A blocked group sends no more evictions, so only a new refusal may change the flag.
     if (refusal !== undefined) this.isBlocked = reason?.isLasting === true;

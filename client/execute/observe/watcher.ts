@@ -12,6 +12,7 @@ import {
   controllerOf,
   fatalReason,
   isAvailable,
+  isSealedPod,
   lastingReason,
   moveOf,
   rejectionOf,
@@ -111,7 +112,7 @@ export class Watcher {
 
   /**
    * The pod as decisions should see it. It is terminating once the run has evicted or deleted it. It is Ready
-   * only when Available on a Ready node, because a pod's own status outlasts a lost node.
+   * only when Available, unsealed and on a Ready node, because a pod's own status outlasts a lost node.
    */
   #effective(pod: Pod, healthy: ReadonlySet<string | undefined>, stage: Stage | undefined): Pod {
     const { sentAway, kube } = this.#batch;
@@ -120,7 +121,11 @@ export class Watcher {
     // Originals, and recreated pods during an undo, are exempt from minReadySeconds. As unready pods they
     // would be evicted at once, although they serve traffic.
     const isExempt = stage === 'undo' ? stopsFirst(method) : podMoves.some(({ uid }) => uid === uidOf(pod));
-    if (healthy.has(pod.spec?.nodeName) && (isExempt || isAvailable(pod, minReadySeconds, kube.now)))
+    if (
+      healthy.has(pod.spec?.nodeName) &&
+      !isSealedPod(pod) &&
+      (isExempt || isAvailable(pod, minReadySeconds, kube.now))
+    )
       return pod;
     const conditions = pod.status?.conditions?.filter(({ type }) => type !== 'Ready') ?? [];
     const isLost = pod.status?.phase === 'Running' && !healthy.has(pod.spec?.nodeName);

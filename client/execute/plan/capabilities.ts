@@ -81,7 +81,7 @@ export function pinReplicas(
     if (workload.movable === false || !Array.isArray(workload.replicas)) return workload;
     const replicas = workload.replicas.map((replica) => {
       const { name = '', node, movable = true } = replica;
-      const reason = movable ? reasonFor(workload, { name, node, movable }) : undefined;
+      const reason = movable ? reasonFor(workload, { name, node, movable, variant: replica }) : undefined;
       return reason === undefined
         ? replica
         : { ...replica, movable: false, movableReason: reason.slice(0, 200) };

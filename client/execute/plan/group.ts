@@ -61,6 +61,14 @@ export interface Group {
   readonly minReadySeconds?: number | undefined;
   /** The pods of an operator's resource when the batch began. Restow cannot read how many it wants. */
   readonly operatedPods?: number | undefined;
+  /** Set for members of a replicated group. */
+  readonly replicated?: {
+    /** For each of their replicated groups, the uids of its pods' controllers. */
+    readonly controllers: readonly (readonly string[])[];
+    readonly keepsPrimary: boolean;
+    /** How long a successor must have been Ready before the next member goes. */
+    readonly waitMs: number;
+  };
   /** The pod moves. */
   readonly errands: readonly PodMove[];
 }

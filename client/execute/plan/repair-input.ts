@@ -2,7 +2,7 @@
 
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
-import { forbiddenRestarts, isReplicatedOnly } from '../../../src/model/options/restarts.ts';
+import { forbiddenRestarts, isReplicatedOnly, staysAsPrimary } from '../../../src/model/options/restarts.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
@@ -15,9 +15,10 @@ import type { ClusterState } from '../../cluster/source.ts';
 import type { Progress, RunSpec } from '../journal/journal.ts';
 import { namespaceOf, podKey, podsByName } from '../observe/lookup.ts';
 import { nodeNamed } from '../observe/nodes.ts';
-import { controllerOf } from '../observe/pods.ts';
+import { controllerOf, moveOf } from '../observe/pods.ts';
 import { type Approval, approvalOf, movesOf, type RunSlot } from './approval.ts';
 import { type Capabilities, pinReplicas, unsupported } from './capabilities.ts';
+import { Members } from './members.ts';
 import { type RunStart, rewind } from './run-start.ts';
 
 /** Why a node cannot be emptied now. */
@@ -46,6 +47,8 @@ export interface RepairInput {
   readonly slotsLeft?: number;
 }
 
+const RESTARTED = 'this run has already restarted it';
+
 /** Pin reasons that end without intervention. */
 const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not-ready']);
 
@@ -53,7 +56,7 @@ const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not
 export function repairInputOf(
   state: ClusterState,
   runSpec: RunSpec,
-  { slot, moved = 0, opened = {}, unmarked = [] }: Pick<Progress, 'slot' | 'moved' | 'opened' | 'unmarked'>,
+  { slot, moved = 0, opened = {}, unmarked = [], run, isBack }: Pick<Progress, 'slot'> & Partial<Progress>,
   capabilities: Capabilities,
   undone = 0,
 ): RepairInput {
@@ -77,9 +80,18 @@ export function repairInputOf(
       .flatMap(({ metadata }) => (metadata?.deletionTimestamp ? [metadata.name] : [])),
   );
   const pinReason = pinReasons(state, approval, plannedSlots, capabilities, options);
-  const restricted = pinReplicas(current, (workload, replica) =>
-    terminating.has(workload.namespace) ? 'its namespace is being deleted' : pinReason(workload, replica),
-  );
+  const members = new Members(state, runSpec);
+  // Only a user's rollback may evict a member a second time.
+  const isRestarted = (key: string): boolean =>
+    !isBack &&
+    members.has(key) &&
+    moveOf(podsByName(state.collected).get(key) ?? {})?.startsWith(`${run}/`) === true;
+  const restricted = pinReplicas(current, (workload, replica) => {
+    if (terminating.has(workload.namespace)) return 'its namespace is being deleted';
+    return isRestarted(podKey({ workload: workloadKey(workload), replica: replica.name }))
+      ? RESTARTED
+      : pinReason(workload, replica);
+  });
   const isSettling =
     state.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
     state.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined);
@@ -98,10 +110,11 @@ export function repairInputOf(
         ({ replicas }) => replicas?.includes(name) ?? true,
       );
       const temporary = podReasons.find(({ reason }) => isTemporaryReason(reason));
+      const cause = temporary ?? podReasons.find(({ reason }) => reason === 'primary') ?? podReasons[0];
       const key = podKey({ workload, replica: name });
       const isJob = controllerOf(podsByName(state.collected).get(key) ?? {})?.kind === 'Job';
       const blocker = {
-        why: `${key} cannot move: ${(temporary ?? podReasons[0])?.message ?? movableReason}`,
+        why: `${key} cannot move: ${isRestarted(key) ? RESTARTED : (cause?.message ?? movableReason)}`,
         isTemporary: isJob || terminating.has(each.namespace) || temporary !== undefined,
       };
       pinned.set(key, blocker);
@@ -147,11 +160,12 @@ function pinReasons(
   // Under `restarts: replicated` the workload keeps serving, so a repair may add such restarts.
   const addsDowntime = forbiddenRestarts(state.snapshot, isReplicatedOnly(options) ? options : {});
   const untouched = new Set(limits?.exclude?.nodes);
-  return (each, { name, node }) => {
+  return (each, { name, node, variant }) => {
     const workload = workloadKey(each);
     const mode = planned.get(podKey({ workload, replica: name }));
     if (impossible.has(workload)) return impossible.get(workload);
     if (addsDowntime(each) && mode !== 'recreate') return 'moving it would add downtime';
+    if (staysAsPrimary(each, variant, options)) return 'it is a primary';
     const isCovered =
       !untouched.has(node) &&
       !excluded.has(ownerKey(workload)) &&

@@ -183,7 +183,8 @@ async function solved(input: RepairInput, goal: Options): Promise<readonly RunSl
   for (const relaxed of isHalfway ? [{ keepSpread: false }, {}] : [{}]) {
     const { slots } = await embedded.plan({
       snapshot,
-      options: { ...options, ...limits, budgets, ...relaxed, ...goal },
+      // The rule binds only a plan that states it.
+      options: { keepMajority: false, ...options, ...limits, budgets, ...relaxed, ...goal },
     });
     if (isValid(input, slots)) return slots;
   }

@@ -39,10 +39,10 @@ export async function planRollback(
   const unpaced = budgets && paced.unreached?.length ? await embedded.plan({ snapshot, options }) : paced;
   const { slots, unreached = [] } = unpaced.objective.moves > paced.objective.moves ? unpaced : paced;
   irreversible.push(...unreached.map(({ message }) => message));
-  const { latencyIn, headroom, ...keptOptions } = runSpec.options;
+  const { latencyIn, headroom, keepMajority, ...keptOptions } = runSpec.options;
   const { network, ...unchanged } = runSpec;
   const rollbackSlots = slots.map(({ moves }) => ({ moves, emptied: [] }));
-  const { open, emptied, adopt, timeouts } = runSpec.terms ?? {};
+  const { open, emptied, adopt, timeouts, memberWait } = runSpec.terms ?? {};
   return {
     commission: {
       ...unchanged,
@@ -57,6 +57,7 @@ export async function planRollback(
         ...(open && emptied && { emptied }),
         ...(adopt && { adopt }),
         ...(timeouts && { timeouts }),
+        ...(memberWait !== undefined && { memberWait }),
       },
     },
     lost: irreversible,

@@ -26,6 +26,7 @@ export interface RunStart {
  */
 const RELATIVE_RULES: ReadonlySet<Rule> = new Set([
   'keep-spread',
+  'keep-majority',
   'topology-spread',
   'latency',
   'path-latency',

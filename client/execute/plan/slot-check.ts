@@ -16,6 +16,7 @@ export function perSlotOptions({ options, traffic }: Pick<Plan, 'options' | 'tra
     allowRecreate,
     ...(restarts && { restarts }),
     keepSpread,
+    ...(options.keepMajority && { keepMajority: true }),
     ...(headroom && { headroom }),
     ...(ignorePriorityBelow !== undefined && { ignorePriorityBelow }),
   };

@@ -1,20 +1,12 @@
 /** The pins that the option `restarts: evictable` waives. */
-import type { PlacedPod } from '../pods/placed-pod.ts';
+
+import { isReplicated, ownerOf, type PlacedPod } from '../pods/placed-pod.ts';
 import type { ClusterPod } from '../pods/pod.ts';
+import { hasPrimaryLabel } from '../pods/roles.ts';
 import type { Reason } from './reasons.ts';
 
-const ROLE_KEY = /(role|component)$/i;
-const PRIMARY_ROLE = /^(primary|master|(standby[-_])?leader)$/i;
-const PRIMARY_FLAG = /(^|\/)((is-?)?(primary|master|leader)|(vault|openbao)-active)$/i;
 /** An emptyDir with such a name holds a database's files or a runner's job, whatever the pod's claims hold. */
 const NO_SCRATCH = /^(data|work)(dir|space)?([-_]|$)/;
-
-/** Whether labels mark the member that takes a database's writes, as operators and charts set them. */
-export function isPrimary(labels: Iterable<readonly [string, string]>): boolean {
-  return [...labels].some(([key, value]) =>
-    ROLE_KEY.test(key) ? PRIMARY_ROLE.test(value) : PRIMARY_FLAG.test(key) && value === 'true',
-  );
-}
 
 /**
  * Moves the pins of pods that a drain would evict without harm from `reasons` to `waived`.
@@ -25,20 +17,20 @@ export function withEvictable(
   placed: readonly PlacedPod[],
   hasBudget: (pod: ClusterPod) => boolean,
   keepsEmptyDirs: boolean,
+  keepsPrimaries: boolean,
 ): PlacedPod[] {
-  const owners = Map.groupBy(placed, ({ pod, owner }) => `${pod.namespace}/${owner.kind}/${owner.name}`);
+  const owners = Map.groupBy(placed, ownerOf);
   // An owner with a free pod is left alone, so that `restarts: replicated` moves what it did before.
   const replicated = new Set(
     [...owners.values()]
-      .filter((all) => all.length > 1)
-      .filter((all) => all.every(({ pod, reasons }) => pod.isReady && hasBudget(pod) && reasons.length > 0))
+      .filter((all) => isReplicated(all, ({ pod, reasons }) => hasBudget(pod) && reasons.length > 0))
       .flat(),
   );
   return placed.map((one): PlacedPod => {
     const { pod, reasons } = one;
     if (!replicated.has(one) || !reasons.every((reason) => isWaivable(reason, pod, keepsEmptyDirs)))
       return one;
-    return isPrimary(pod.labels)
+    return keepsPrimaries && hasPrimaryLabel(pod.labels)
       ? { ...one, reasons: [...reasons, { code: 'primary' }] }
       : { ...one, reasons: [], waived: reasons };
   });

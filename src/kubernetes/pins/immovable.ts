@@ -1,6 +1,6 @@
 import { byName } from '../../model/replicas/placement.ts';
 import { keyOf, type PlacedWorkload } from '../workloads/workloads.ts';
-import { aboutReason, type ReasonCode } from './reasons.ts';
+import { aboutReason, type Reason, type ReasonCode } from './reasons.ts';
 
 /** Why replicas of a workload stay where they are. */
 export interface Immovable {
@@ -19,7 +19,7 @@ export function immovableOf(workloads: readonly PlacedWorkload[]): Immovable[] {
   return workloads.flatMap((all) => {
     const kept = new Map<string, { reason: ReasonCode; object: string | undefined; replicas: string[] }>();
     for (const [i, { pod, waived = [] }] of all.pods.entries())
-      for (const { code, object } of [...all.reasons[i], ...waived]) {
+      for (const { code, object } of [...all.reasons[i], ...waived, ...primaryPin(all, i)]) {
         const key = `${code}\u0000${object ?? ''}`;
         const entry = kept.get(key) ?? { reason: code, object, replicas: [] };
         kept.set(key, entry);
@@ -35,4 +35,9 @@ export function immovableOf(workloads: readonly PlacedWorkload[]): Immovable[] {
         message: aboutReason(reason),
       }));
   });
+}
+
+/** Like a waived pin, this one holds only under some options. */
+function primaryPin({ workload: { replicas } }: PlacedWorkload, i: number): Reason[] {
+  return Array.isArray(replicas) && replicas[i].primary ? [{ code: 'primary' }] : [];
 }

@@ -134,7 +134,12 @@ export function judge(
       ].filter((reason) => !(isPolicy(reason) && lifted.includes(reason.code))),
     };
   });
-  const classified = withEvictable(pinned, (pod) => budgets.has(pod), cluster.emptyDirs === 'stay');
+  const classified = withEvictable(
+    pinned,
+    (pod) => budgets.has(pod),
+    cluster.emptyDirs === 'stay',
+    !cluster.unpin?.includes('primary'),
+  );
   for (const { pod, owner, reasons } of classified)
     if (reasons.length === 0)
       warnOfUnseen(pod, owner, autoscalers.of(pod.namespace, owner).length > 0, warnings);

@@ -34,3 +34,16 @@ export interface PlacedPod {
   /** Pins that hold unless the option `restarts` is `evictable`. */
   readonly waived?: readonly Reason[];
 }
+
+/** Equal for the pods of one owner. */
+export function ownerOf({ pod, owner }: PlacedPod): string {
+  return JSON.stringify([pod.namespace, owner.kind, owner.name]);
+}
+
+/** Whether an owner's other pods serve while one restarts. @param allowsEviction the consent that each pod needs */
+export function isReplicated(
+  owned: readonly PlacedPod[],
+  allowsEviction: (one: PlacedPod) => boolean,
+): boolean {
+  return owned.length > 1 && owned.every((one) => one.pod.isReady && allowsEviction(one));
+}

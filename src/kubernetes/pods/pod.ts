@@ -16,6 +16,7 @@ import type { Warnings } from '../warnings.ts';
 import { runningRequests } from './container-requests.ts';
 import { isDaemonPod } from './daemons.ts';
 import { isDoNotDisrupt } from './do-not-disrupt.ts';
+import { isSealed } from './roles.ts';
 
 /** An object's controlling owner reference. */
 export interface Controller {
@@ -84,10 +85,15 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
       !isSafeToEvict &&
       !mayGo.has(volume.name),
   );
-  const isReady = status
-    .at('conditions')
-    .list()
-    .some((condition) => condition.at('type').text() === 'Ready' && condition.at('status').text() === 'True');
+  const labels = meta.at('labels').texts();
+  const isReady =
+    !isSealed(labels) &&
+    status
+      .at('conditions')
+      .list()
+      .some(
+        (condition) => condition.at('type').text() === 'Ready' && condition.at('status').text() === 'True',
+      );
   const codes: (ReasonCode | false)[] = [
     annotations.get(MOVABLE) === 'false' && 'opted-out',
     isDoNotDisrupt(object.claimed.raw as Pod, nowMs) && 'do-not-disrupt',
@@ -99,7 +105,7 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
     .flatMap((volume) => (volume.kind === 'empty-dir' ? [volume.name] : []))
     .filter((name) => !(annotations.has('sidecar.istio.io/status') && ISTIO_VOLUMES.includes(name)));
   const demands = readDemands(spec, warnings);
-  const holder = { namespace: object.namespace, labels: meta.at('labels').texts() };
+  const holder = { namespace: object.namespace, labels };
   return {
     object,
     namespace: object.namespace,

@@ -10,7 +10,7 @@ import type { Amounts } from '../input/amounts.ts';
 import { countingNodes } from '../nodes/counted-nodes.ts';
 import type { Platforms } from '../nodes/platform.ts';
 import type { Reason } from '../pins/reasons.ts';
-import type { PlacedPod } from '../pods/placed-pod.ts';
+import { isReplicated, ownerOf, type PlacedPod } from '../pods/placed-pod.ts';
 import { both } from '../scheduling/node-demands.ts';
 import type { PodRules } from '../scheduling/pod-rules.ts';
 import type { Warnings } from '../warnings.ts';
@@ -48,26 +48,24 @@ export function toWorkloads(
   warnings: Warnings,
   taken: ReadonlySet<string> = new Set(),
 ): PlacedWorkload[] {
-  const owners = Map.groupBy(placed, ({ pod, owner }) =>
-    JSON.stringify([pod.namespace, owner.kind, owner.name]),
-  );
+  const owners = Map.groupBy(placed, ownerOf);
   const sorted = [...owners.values()].map((pods) => ({
     hosts: new Set(pods.map(({ node }) => node)),
     classes: classesOf(pods, cluster.taints),
-    isReplicated: pods.length > 1 && pods.every(({ pod, isEvictable }) => pod.isReady && isEvictable),
+    mayRestart: isReplicated(pods, ({ isEvictable = false }) => isEvictable),
   }));
   const names = new Names(
     sorted.map(({ classes }) => ({ ...classes[0].pods[0], classes: classes.length })),
     taken,
   );
   return sorted
-    .flatMap(({ hosts, classes, isReplicated }, i) => {
+    .flatMap(({ hosts, classes, mayRestart }, i) => {
       const [{ pod }] = classes[0].pods;
       if (classes.length > 1) warnings.add('split-workload', `${pod.namespace}/${names.of(i, 0)}`);
       return classes.map(({ pods }, k) => {
         const all = placedWorkload(pods, names.of(i, k), hosts, cluster);
         // An owner's pods may form several workloads, which must not restart together.
-        if (isReplicated && all.workload.mode === 'recreate' && all.workload.movable !== false)
+        if (mayRestart && all.workload.mode === 'recreate' && all.workload.movable !== false)
           all.workload.restartGroup = names.of(i, 0);
         if (all.workload.movable !== false && pods.some(({ waived }) => waived))
           all.workload.restarts = 'evictable';

@@ -5,6 +5,7 @@ import { defaultLimit, type LatencyOptions } from '../options/keep-latency.ts';
 import { restartGroups } from '../options/restarts.ts';
 import { byName, countsOf } from '../replicas/placement.ts';
 import { replicasOf } from '../replicas/replicas.ts';
+import { replicatedGroups } from '../replicas/replicated-groups.ts';
 import { takenPort } from '../scheduling/host-ports.ts';
 import { preferredTerms, requiredTerms } from '../scheduling/node-selection.ts';
 import type { Volume } from '../scheduling/volumes.ts';
@@ -63,6 +64,8 @@ export interface IndexedSnapshot {
   /** The total weight of the preferences between replicas that a placement misses. */
   unkeptOfPods(placed: readonly Placed[], onEach?: (workload: number, weight: number) => void): number;
   readonly namespaces: NamespaceFacts;
+  /** The replicated groups, each with its workloads. */
+  readonly replicated?: readonly { readonly name: string; readonly members: ReadonlySet<number> }[];
   /** How many replicas name a claim. */
   claimUsers(namespace: string, claim: string): number;
   findNode(name: string): number | undefined;
@@ -81,6 +84,7 @@ export interface ReplicaFacts {
   readonly volumes: readonly Volume[];
   /** The device that the snapshot states. */
   readonly device?: number | undefined;
+  readonly primary?: boolean | undefined;
 }
 
 export function indexSnapshot(snapshot: Snapshot, options: LatencyOptions = {}): IndexedSnapshot {
@@ -164,6 +168,10 @@ export function indexSnapshot(snapshot: Snapshot, options: LatencyOptions = {}):
       snapshot,
       workloads.map(({ workload }) => workload),
     ),
+    replicated: replicatedGroups(snapshot).map(({ name, workloads: members }) => ({
+      name,
+      members: new Set(members.map((each) => workloadIndex.get(workloadKey(each)) as number)),
+    })),
     claimUsers: claimUsers(snapshot),
     findNode: (name) => nodeIndex.get(name),
     findWorkload: (key) => workloadIndex.get(key),
@@ -180,6 +188,7 @@ export function indexSnapshot(snapshot: Snapshot, options: LatencyOptions = {}):
               : facts[workload].requests,
             volumes: [...(workloads[workload].workload.volumes ?? []), ...(variant?.volumes ?? [])],
             device: variant?.device,
+            primary: variant?.primary,
           },
         ]),
       );

@@ -1,5 +1,6 @@
 import type { Options } from '../options.ts';
 import { occupiedNodes } from '../replicas/placement.ts';
+import { replicatedGroups } from '../replicas/replicated-groups.ts';
 import { type Node, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import { isInPool, type Pool } from './pools.ts';
 import { ResolvedOptionsEcho } from './resolved.ts';
@@ -12,7 +13,12 @@ export function withDefaults(snapshot: Snapshot, given: Options): Options {
   if (ResolvedOptionsEcho.safeParse(given).success) return given;
   const { defaults, workloads } = snapshot;
   const isRouted = !given.target && workloads.some(({ routing }) => routing);
-  const options = isRouted ? { ...given, keepLoad: given.keepLoad ?? true } : given;
+  const hasMajorities = !given.target && given.keepSpread !== false && replicatedGroups(snapshot).length > 0;
+  const options = {
+    ...given,
+    ...(isRouted && { keepLoad: given.keepLoad ?? true }),
+    ...(hasMajorities && { keepMajority: given.keepMajority ?? true }),
+  };
   if (!defaults) return options;
   const { nodesPerSlot, protectedNodes = [], unsupported = [] } = defaults;
   const { budgets, keep, exclude, drain } = options;

@@ -65,6 +65,7 @@ export const ResolvedOptionsEcho = z
     communicationPrice: Amount.optional(),
     keepLatency: z.boolean().optional(),
     latencyFloorMicroseconds: z.int().optional(),
+    keepMajority: z.boolean().optional(),
     keepLoad: z.boolean().optional(),
     bandwidthHeadroom: z.int().optional(),
     target: Target.optional(),

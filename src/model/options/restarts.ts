@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { refKey, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
+import { type PlacedReplica, refKey, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 
 /** Each value permits what those before it do. */
 export const RESTARTS = ['none', 'replicated', 'evictable'] as const;
@@ -64,4 +64,13 @@ export function forbiddenRestarts(
     workload.mode === 'recreate' &&
     (!permitsRestarts(options.restarts, workload.restarts) ||
       (!options.allowRecreate && !allowed?.has(workloadKey(workload))));
+}
+
+/** Whether a replica stays because it is a primary. Only `allowRecreate` moves one, and not of an evictable workload. */
+export function staysAsPrimary(
+  { mode, restarts }: Workload,
+  replica: Pick<PlacedReplica, 'primary'> | undefined,
+  { allowRecreate }: RestartOptions,
+): boolean {
+  return replica?.primary === true && mode === 'recreate' && (!allowRecreate || restarts !== undefined);
 }

@@ -1,9 +1,11 @@
 import type { ResolvedOptions } from '../options.ts';
+import type { ReplicatedGroup } from '../replicas/replicated-groups.ts';
 import { podDemands } from '../scheduling/pod-selection.ts';
 import type { Node } from '../snapshot.ts';
 import { domainFacts } from './domain-facts.ts';
 import type { DomainRule } from './forms.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
+import { keepMajorityRules } from './keep-majority.ts';
 import { keepSpreadRules } from './keep-spread.ts';
 import { podAffinityRules } from './pod-affinity.ts';
 import { podAntiAffinityRules } from './pod-anti-affinity.ts';
@@ -13,24 +15,26 @@ import { topologySpreadRules } from './topology-spread.ts';
 export { domainFacts };
 
 /**
- * Rules pod-affinity, pod-anti-affinity, topology-spread and keep-spread. Rules that no move can break are
- * omitted, and only workloads with a movable replica are subjects.
+ * Rules pod-affinity, pod-anti-affinity, topology-spread, keep-spread and keep-majority. Rules that no move can
+ * break are omitted, and only workloads with a movable replica are subjects.
  */
 export function domainRulesOf(
   nodes: readonly Node[],
   running: readonly RunningWorkload[],
   groups: Groups,
   recreate: Uint8Array,
-  { keepSpread }: ResolvedOptions,
+  { keepSpread, keepMajority }: ResolvedOptions,
+  replicated: readonly ReplicatedGroup[] = [],
 ): DomainRule[] {
   const demands = running.map(({ workload }) => podDemands(workload));
   const isAsked = demands.some((demand) => Object.values(demand).some((list) => list.length > 0));
-  if (!isAsked && !keepSpread) return [];
+  if (!isAsked && !keepSpread && !keepMajority) return [];
   const facts = domainFacts(nodes, running, groups, recreate, demands);
   return [
     ...podAffinityRules(facts),
     ...podAntiAffinityRules(facts),
     ...topologySpreadRules(facts),
     ...(keepSpread ? keepSpreadRules(facts) : []),
+    ...(keepMajority ? keepMajorityRules(facts, replicated) : []),
   ];
 }

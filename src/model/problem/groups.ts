@@ -1,3 +1,4 @@
+import { staysAsPrimary } from '../options/restarts.ts';
 import type { Problem } from '../problem.ts';
 import { byName, countsOf, hasNames, type MayMove, movableCountsOf } from '../replicas/placement.ts';
 import { replicasOf } from '../replicas/replicas.ts';
@@ -75,7 +76,8 @@ export function groupsOf(running: readonly RunningWorkload[], nodes: readonly No
   for (const [w, { key, workload, counts }] of running.entries()) {
     const isKept = excluded.has(key) || frozen.has(w) || mayNotRestart(workload);
     if (hasNames(workload) || hasVariants(workload)) {
-      const holds = (variant: Variant | undefined) => isKept || volumeHolds(workload, variant);
+      const holds = (variant: Variant | undefined) =>
+        isKept || volumeHolds(workload, variant) || staysAsPrimary(workload, variant, kept);
       list.push(...listed(w, workload, (name) => nodeOf(nodeIndex, name), stuck, holds));
     } else {
       const free =

@@ -1,4 +1,4 @@
-import { forbiddenRestarts, type RestartOptions } from '../options/restarts.ts';
+import { forbiddenRestarts, type RestartOptions, staysAsPrimary } from '../options/restarts.ts';
 import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 
 /** Reading where replicas run, in either form of the public format. */
@@ -35,16 +35,21 @@ export function totalReplicas(workloads: readonly Workload[]): number {
   return workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
 }
 
-/** The number of replicas on each node that their own and their workload's `movable` fields allow to move. */
+/**
+ * The number of replicas on each node that their own and their workload's `movable` fields allow to move.
+ * @param options if given, the primaries that they keep do not count
+ */
 export function movableCountsOf(
   workload: Workload,
   counts: ReadonlyMap<string, number> = countsOf(workload),
+  options?: RestartOptions,
 ): Map<string, number> {
   if (workload.movable === false) return new Map();
   const movable = new Map(counts);
   if (!Array.isArray(workload.replicas)) return movable;
-  for (const { node, movable: may } of workload.replicas)
-    if (may === false) movable.set(node, (movable.get(node) ?? 0) - 1);
+  for (const replica of workload.replicas)
+    if (replica.movable === false || (options && staysAsPrimary(workload, replica, options)))
+      movable.set(replica.node, (movable.get(replica.node) ?? 0) - 1);
   return movable;
 }
 
@@ -70,7 +75,7 @@ export function countMovable(snapshot: Snapshot, options: MayMove): { movable: n
   for (const workload of workloads) {
     const isRecreated = workload.mode === 'recreate';
     if (excluded.has(workloadKey(workload)) || mayNotRestart(workload)) continue;
-    for (const [node, count] of movableCountsOf(workload)) {
+    for (const [node, count] of movableCountsOf(workload, undefined, options)) {
       if (silent.has(node)) continue;
       movable += count;
       if (isRecreated) down += count;
@@ -91,7 +96,7 @@ export function emptiableNodes(snapshot: Snapshot, options: MayMove): Set<string
   for (const workload of snapshot.workloads) {
     const stays = excluded.has(workloadKey(workload)) || mayNotRestart(workload);
     const counts = countsOf(workload);
-    const movable = stays ? undefined : movableCountsOf(workload, counts);
+    const movable = stays ? undefined : movableCountsOf(workload, counts, options);
     for (const [node, count] of counts) if (count > (movable?.get(node) ?? 0)) staying.add(node);
   }
   return occupiedNodes(snapshot).difference(staying);

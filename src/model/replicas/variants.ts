@@ -5,22 +5,24 @@ import { ownPeak } from './peaks.ts';
 import { sortedRecord } from './placement.ts';
 
 /** The fields in which a replica may differ from its workload. */
-export type Variant = Pick<PlacedReplica, 'requests' | 'peak' | 'volumes' | 'device'>;
+export type Variant = Pick<PlacedReplica, 'requests' | 'peak' | 'volumes' | 'device' | 'primary'>;
 
 /** The normal form of the fields in which a replica differs from its workload. Undefined if there are none. */
 export function variantOf(workload: Workload, replica: PlacedReplica): Variant | undefined {
   const { requests, volumes, device } = replica;
-  if (!requests && !volumes && !replica.peak && device === undefined) return undefined;
+  const primary = replica.primary && workload.mode === 'recreate';
+  if (!primary && !requests && !volumes && !replica.peak && device === undefined) return undefined;
   const own = requests && canonicalRequests(requests);
   const differs = own && JSON.stringify(own) !== JSON.stringify(canonicalRequests(workload.requests));
   const peak = ownPeak(workload, replica);
   const kept = canonicalVolumes(volumes ?? []);
-  if (!differs && !peak && kept.length === 0 && device === undefined) return undefined;
+  if (!primary && !differs && !peak && kept.length === 0 && device === undefined) return undefined;
   return {
     ...(differs && { requests: own }),
     ...(peak && { peak }),
     ...(kept.length > 0 && { volumes: kept }),
     ...(device !== undefined && { device }),
+    ...(primary && { primary }),
   };
 }
 

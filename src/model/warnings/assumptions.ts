@@ -19,6 +19,7 @@ export const POLICY_PINS = [
   'owner-operated',
   'owner-unknown',
   'pod-security',
+  'primary',
   'queued',
   'volume-other',
 ] as const;

@@ -4,6 +4,7 @@ import {
   isReplicatedOnly,
   restartGroups,
   restartsFor,
+  staysAsPrimary,
 } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
@@ -60,6 +61,7 @@ const NOT_SUGGESTED: readonly string[] = [
   'job',
   'only-copy',
   'owner-unknown',
+  'primary',
   'volume-other',
 ];
 
@@ -156,7 +158,8 @@ function podHolds(snapshot: Snapshot, { options }: Plan): Hold[] {
     const own = unsupported.has(workloadKey(workload)) ? ['unsupported'] : isHeldUp ? ['recreate'] : [];
     return replicasOf(workload).flatMap((replica) => {
       const node = removable.get(replica.node);
-      const causes = replica.movable ? own : causesOf(replica);
+      const isPrimary = staysAsPrimary(workload, replica.variant, options);
+      const causes = replica.movable ? [...own, ...(isPrimary ? ['primary'] : [])] : causesOf(replica);
       return node ? causes.map((cause) => ({ cause, node, workload })) : [];
     });
   });

@@ -2,7 +2,7 @@
 
 import { NODE_POOL } from '../../kubernetes/groups/node-pool.ts';
 import { minBigint } from '../../model/decimal.ts';
-import { forbiddenRestarts } from '../../model/options/restarts.ts';
+import { forbiddenRestarts, staysAsPrimary } from '../../model/options/restarts.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
@@ -34,12 +34,14 @@ export function leftToKarpenter({ snapshot, options }: PlanRequest): ReportWarni
   const unsupported = new Set(snapshot.defaults?.unsupported?.map(({ workload }) => refKey(workload)));
   const hosted = Map.groupBy(
     snapshot.workloads.flatMap((workload) =>
-      replicasOf(workload).map(({ node, movable, ...reason }) => ({
+      replicasOf(workload).map(({ node, movable, variant, ...reason }) => ({
         node,
         workload,
         stopsKarpenter: pinCodesOf(reason).some((code) => STOPS_KARPENTER.includes(code)),
         stays: movable
-          ? mayNotRestart(workload) || unsupported.has(workloadKey(workload))
+          ? mayNotRestart(workload) ||
+            staysAsPrimary(workload, variant, options) ||
+            unsupported.has(workloadKey(workload))
           : !PASSING.includes(pinCodesOf(reason)[0]),
       })),
     ),

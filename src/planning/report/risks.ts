@@ -42,6 +42,8 @@ const OF_MOVES = new Set([
 ]);
 /** The plan causes these. Their warnings add the figures and the remedy. */
 const SETBACKS = new Map<string, (names: string) => string>([
+  ['gathered-majority', (names) => `Losing one node or zone can then stop ${names}, for lack of a majority.`],
+  ['failover', (names) => `A failover may happen in ${names}.`],
   ['memory-limits', () => "Memory limits far exceed a node's memory, so pods may be evicted."],
   ['spread-lost', (names) => `The plan gives up a preferred spread or affinity of ${names}.`],
   ['uneven-zones', (names) => `Zones end uneven in node group ${names}, so the cloud may replace nodes.`],

@@ -155,6 +155,7 @@ const LIMITS: Readonly<Record<string, string>> = {
   typesPerGroup: 'the number of new types per node group',
   reserve: 'the reserve',
   keepLatency: 'keeping calls as fast',
+  keepMajority: 'keeping majorities apart',
   keepLoad: 'the load on locally routed replicas',
   latencyIn: 'latency limits during the moves',
   workLimit: 'the length of the search',

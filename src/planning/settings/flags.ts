@@ -85,6 +85,7 @@ const NAMED_FLAGS = {
     true,
     'keep spread workloads on at least two nodes and zones (default)',
   ),
+  'allow-majority': toggle('keepMajority', false, "allow a database's majority on one node or in one zone"),
   pack: toggle('keepSpread', false, 'allow all replicas of a workload on one node'),
   'saving-curve': toggle('savingCurve', true, 'show what parts of the plan save'),
   drain: option('drain.nodes', 'A,B', 'empty these nodes regardless of cost'),

@@ -1,4 +1,5 @@
 /** Lifting pins. Each subject is a workload's pinned replicas on one node, as in `shop/web on node-1`. */
+import { staysAsPrimary } from '../../model/options/restarts.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countsOf, movableCountsOf } from '../../model/replicas/placement.ts';
 import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
@@ -7,11 +8,12 @@ import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
 const subjectOf = (workload: Workload, node: string) => `${workloadKey(workload)} on ${node}`;
 
-function pinnedReplicas({ snapshot }: PlanRequest, subject: string): Replica[] {
+function pinnedReplicas({ snapshot, options }: PlanRequest, subject: string): Replica[] {
   for (const workload of snapshot.workloads) {
     if (!subject.startsWith(`${workloadKey(workload)} on `)) continue;
     return replicasOf(workload).filter(
-      ({ movable, node }) => !movable && subjectOf(workload, node) === subject,
+      ({ movable, node, variant }) =>
+        (!movable || staysAsPrimary(workload, variant, options)) && subjectOf(workload, node) === subject,
     );
   }
   return [];
@@ -19,10 +21,10 @@ function pinnedReplicas({ snapshot }: PlanRequest, subject: string): Replica[] {
 
 export const movable: LiftRule = {
   rule: 'movable',
-  subjects: ({ snapshot }) =>
+  subjects: ({ snapshot, options }) =>
     snapshot.workloads
       .flatMap((workload) => {
-        const movableCounts = movableCountsOf(workload);
+        const movableCounts = movableCountsOf(workload, undefined, options);
         return [...countsOf(workload)]
           .filter(([node, count]) => (movableCounts.get(node) ?? 0) < count)
           .map(([node]) => subjectOf(workload, node));
@@ -36,17 +38,23 @@ export const movable: LiftRule = {
       const all = Array.isArray(workload.replicas)
         ? workload.replicas
         : replicasOf(workload).map(({ node }) => ({ node }));
-      const replicas = all.map(({ movable: isMovable, ...replica }: PlacedReplica) => {
+      const replicas = all.map(({ movable: isMovable, primary, ...replica }: PlacedReplica) => {
         const isPinned = workload.movable === false || isMovable === false;
-        const staysPinned = isPinned && !subjects.has(subjectOf(workload, replica.node));
-        return { ...replica, ...(staysPinned && { movable: false }) };
+        const stays = !subjects.has(subjectOf(workload, replica.node));
+        return {
+          ...replica,
+          ...(stays && isPinned && { movable: false }),
+          ...(stays && primary && { primary }),
+        };
       });
       return { ...rest, replicas };
     }),
   words(request, subject) {
     const pinned = pinnedReplicas(request, subject);
     const texts = new Set(
-      pinned.map(({ movableReason }) => movableReason).filter((text) => text !== undefined),
+      pinned
+        .map(({ movable, movableReason }) => (movable ? 'primary' : movableReason))
+        .filter((text) => text !== undefined),
     );
     const why = texts.size > 0 ? `: ${[...texts].join('; ')}` : '';
     return `${pinned.map(({ name }) => name).join(', ')} of ${subject} cannot move${why}`;

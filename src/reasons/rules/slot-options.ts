@@ -130,3 +130,13 @@ export const keepSpread: LiftRule = {
   }),
   words: () => 'workloads must stay on at least two nodes and zones (keepSpread)',
 };
+
+export const keepMajority: LiftRule = {
+  rule: 'keep-majority',
+  subjects: ({ options }) => (options.keepMajority ? ['keepMajority'] : []),
+  lift: ({ snapshot, options }, subjects) => ({
+    snapshot,
+    options: subjects.has('keepMajority') ? { ...options, keepMajority: false } : options,
+  }),
+  words: () => 'no node or zone may get half of a replicated group (keepMajority)',
+};

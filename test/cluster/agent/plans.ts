@@ -59,7 +59,7 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
         const hours = [6, 7].map((ahead) =>
           new Date(Date.now() + ahead * 3_600_000).toISOString().slice(11, 16),
         );
-        allow({ allowRecreate: true, windows: [`${hours.join('-')} UTC`] });
+        allow({ allowRecreate: true, memberWait: '0s', windows: [`${hours.join('-')} UTC`] });
         const agent = await start();
         const { id } = await service.propose();
         await service.decide(id);
@@ -83,7 +83,7 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
     await cases.run(
       'a plan goes on with another agent when the first one dies, and its saving counts',
       async () => {
-        allow({ allowRecreate: true });
+        allow({ allowRecreate: true, memberWait: '0s' });
         let agent = await start();
         const { id, plan } = await service.propose();
         const promised = { slots: plan?.slots ?? [], downtime: { 'default/stateful': 1 } };

@@ -34,6 +34,7 @@ const SHOP: Snapshot = {
 const SETTINGS = [
   'agent.replicas=0,sweeper.replicas=0,agent.config.catalog=false,agent.config.policy.reserve=none',
   'agent.config.policy.interval=1s,agent.config.policy.surplusFor=0s,agent.config.policy.nodesPerSlot=3',
+  'agent.config.policy.memberWait=2s',
 ];
 
 /** The guide's installation on Kubernetes 1.34 without admission policies. Karpenter does not run, so deleted nodes keep their finalizer. */

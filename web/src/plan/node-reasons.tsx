@@ -13,6 +13,7 @@ const REMEDIES: Partial<Record<Reason['rule'], string>> = {
   'node-not-ready': 'Repair or delete the node that is not ready.',
   'node-unschedulable': 'Uncordon the target node.',
   'priced-target': 'Give the target node a price.',
+  'keep-majority': 'Turn off the option that keeps workloads spread.',
   'keep-spread': 'Turn off the option that keeps workloads spread.',
   'disruption-budget': 'Relax the PodDisruptionBudget.',
   'max-moves': 'Allow more moves.',
