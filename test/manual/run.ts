@@ -14,6 +14,7 @@ const PAGES = [
   'README.md',
   'docs/getting-started.md',
   'docs/tutorial.md',
+  'docs/concepts.md',
   'docs/troubleshooting.md',
   ...['api', 'bill', 'explain', 'make-room', 'multi-cloud', 'other-orchestrators', 'policies', 'usage'].map(
     (name) => `docs/guides/${name}.md`,
