@@ -1,6 +1,7 @@
 /** The direction of imports between the layers of the product. `npm run check` runs this file. */
 import { globSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import { bypassesEntries, isWithin, unusedEntries } from './entries.ts';
 
 const SOLVER_BASE = ['state', 'side-rules', 'bill', 'reserve', 'plan'].map((name) => `src/solver/${name}`);
 const ENGINES = ['exact', 'ilp', 'search', 'heuristic', 'policies', 'baselines'].map(
@@ -15,12 +16,12 @@ const CLIENT_FLOORS = [
 ].map((floor) => floor.map((name) => `client/${name}`));
 
 const not = (paths: readonly string[]): string[] => paths.map((path) => `!${path}`);
-const each = (paths: readonly string[], entries: readonly string[]): Record<string, readonly string[]> =>
-  Object.fromEntries(paths.map((path) => [path, entries]));
+const each = (paths: readonly string[], rules: readonly string[]): Record<string, readonly string[]> =>
+  Object.fromEntries(paths.map((path) => [path, rules]));
 
 /**
- * What a path may import beside itself. An entry is a folder, file or package, and `!` forbids it. Of the entries that
- * match an import, the longest decides, and `*` matches all. A path also has the entries of the paths above it,
+ * What a path may import beside itself. A rule is a folder, file or package, and `!` forbids it. Of the rules that
+ * match an import, the longest decides, and `*` matches all. A path also has the rules of the paths above it,
  * unless it overrides them.
  */
 const LAYERS: Record<string, readonly string[]> = {
@@ -92,16 +93,17 @@ const LAYERS: Record<string, readonly string[]> = {
   ),
 };
 
-const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
+const targetOf = (file: string, specifier: string): string =>
+  specifier.startsWith('.') ? posix.join(posix.dirname(file), specifier) : specifier;
 
 /** Whether a file may import a module. A file in no layer may import any. */
 export function mayImport(file: string, specifier: string): boolean {
-  const target = specifier.startsWith('.') ? posix.join(posix.dirname(file), specifier) : specifier;
+  const target = targetOf(file, specifier);
   const layers = Object.keys(LAYERS).filter((path) => isWithin(file, path));
   const [deciding] = layers
     .sort((a, b) => b.length - a.length)
     .flatMap((path) => [path, ...LAYERS[path]])
-    .map((entry) => ({ path: entry.replace(/^!/, ''), isAllowed: !entry.startsWith('!') }))
+    .map((rule) => ({ path: rule.replace(/^!/, ''), isAllowed: !rule.startsWith('!') }))
     .filter(({ path }) => path === '*' || isWithin(target, path))
     .sort((a, b) => b.path.length - a.path.length);
   return deciding?.isAllowed ?? layers.length === 0;
@@ -113,9 +115,35 @@ export function importsOf(source: string): string[] {
   return Array.from(source.matchAll(statements), ([, declared, dynamic]) => declared ?? dynamic);
 }
 
-if (import.meta.main)
-  for (const file of globSync('{src,client}/**/*.{ts,tsx}').map((path) => path.replaceAll('\\', '/')))
-    for (const specifier of importsOf(readFileSync(file, 'utf8')).filter((one) => !mayImport(file, one))) {
-      console.error(`${file} may not import ${specifier}: see scripts/lint/layers.ts`);
-      process.exitCode = 1;
-    }
+function faultsIn(files: readonly string[]): string[] {
+  const imports = files.flatMap((file) =>
+    importsOf(readFileSync(file, 'utf8')).map((specifier) => ({
+      file,
+      specifier,
+      target: targetOf(file, specifier),
+    })),
+  );
+  return [
+    ...imports
+      .filter(({ file, specifier }) => !mayImport(file, specifier))
+      .map(({ file, specifier }) => `${file} may not import ${specifier}: see scripts/lint/layers.ts`),
+    ...imports
+      .filter(bypassesEntries)
+      .map(
+        ({ file, target }) => `${file} imports ${target}, which is not an entry: see scripts/lint/entries.ts`,
+      ),
+    ...unusedEntries(imports).map(
+      (entry) => `No other folder imports ${entry}: remove it from scripts/lint/entries.ts`,
+    ),
+  ];
+}
+
+if (import.meta.main) {
+  const files = globSync('{src,client,server,web/src}/**/*.{ts,tsx}').map((path) =>
+    path.replaceAll('\\', '/'),
+  );
+  for (const fault of faultsIn(files)) {
+    console.error(fault);
+    process.exitCode = 1;
+  }
+}

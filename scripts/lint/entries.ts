@@ -1,0 +1,189 @@
+/** The files through which the rest of the product enters the largest folders. Tests and benchmarks may import any. */
+
+/** Names of modules, by the folder that holds them. */
+type Modules = Readonly<Record<string, readonly string[]>>;
+
+const FOLDERS = ['src/kubernetes', 'src/planning', 'src/solver', 'client/execute'];
+
+/** Before you add an entry, see whether the caller's function belongs in the folder, behind an entry that exists. */
+const ENTRIES: Modules = {
+  'client/execute': ['context', 'end-run', 'executing', 'finish', 'names', 'run'],
+  'client/execute/act': ['act', 'dry-run', 'gate', 'gatekeeper'],
+  'client/execute/journal': [
+    'election',
+    'journal',
+    'lease-object',
+    'lease',
+    'paused',
+    'records',
+    'sweeper-lease',
+  ],
+  'client/execute/nodes': [
+    'apply-marks',
+    'cordon',
+    'emptied-label',
+    'emptied',
+    'hand-over',
+    'held-room',
+    'marks',
+    'pool-budgets',
+    'remove-nodes',
+    'removers',
+    'retention',
+    'shield',
+  ],
+  'client/execute/observe': ['lookup', 'nodes', 'pods', 'remnants', 'services'],
+  'client/execute/plan': [
+    'approval',
+    'capabilities',
+    'foreign',
+    'group',
+    'preflight',
+    'recheck',
+    'rollback',
+    'run-spec',
+    'saving',
+    'slot-check',
+  ],
+  'client/execute/status': ['events', 'report'],
+  'src/kubernetes': ['extender', 'prices', 'to-snapshot', 'warnings'],
+  'src/kubernetes/admission': ['vpa'],
+  'src/kubernetes/groups': [
+    'allocatable',
+    'autoscaled',
+    'catalog',
+    'changes',
+    'disruption',
+    'instance-types',
+    'minimums',
+    'node-pool',
+    'templates',
+  ],
+  'src/kubernetes/input': [
+    'add-ons',
+    'amounts',
+    'autoscaler-flags',
+    'declared-memory',
+    'kinds',
+    'kubectl-text',
+    'object-set',
+    'prune',
+    'settings',
+    'unvalidated',
+    'usage-objects',
+  ],
+  'src/kubernetes/machines': ['aws', 'built-in', 'machine-type', 'names', 'regions', 'sustained-use'],
+  'src/kubernetes/namespaces': ['new-pods'],
+  'src/kubernetes/nodes': ['node', 'retention'],
+  'src/kubernetes/pins': ['annotations', 'empty-dirs', 'reasons'],
+  'src/kubernetes/pods': [
+    'daemons',
+    'do-not-disrupt',
+    'duration',
+    'effective-requests',
+    'live',
+    'pending',
+    'pod',
+    'roles',
+  ],
+  'src/kubernetes/scheduling': ['label-selector', 'pod-spread', 'pod-terms'],
+  'src/kubernetes/workloads': ['replicas-owner'],
+  'src/planning': [
+    'alternatives',
+    'damping',
+    'input',
+    'object-index',
+    'older-files',
+    'prepare',
+    'realized-saving',
+    'rebind',
+    'services',
+    'solve-request',
+    'stored-options',
+    'traffic-prices',
+    'unprotected',
+    'unsupported',
+  ],
+  'src/planning/report': [
+    'advice',
+    'bill-today',
+    'blockers',
+    'calls',
+    'findings',
+    'format',
+    'free-mix',
+    'html',
+    'keep-latency',
+    'left-to-karpenter',
+    'markdown',
+    'move-price',
+    'reader',
+    'report',
+    'resilience',
+    'room',
+    'setting-names',
+    'steps',
+    'traffic',
+    'warning-text',
+    'wording',
+  ],
+  'src/planning/settings': ['combine', 'definition', 'flags', 'short-forms', 'text'],
+  'src/planning/usage': ['prometheus'],
+  'src/planning/what-if': ['manifests'],
+  'src/solver': ['highs', 'rng', 'run-strategy', 'solve-step', 'solve', 'strategies', 'version'],
+  'src/solver/room': ['pod-filters'],
+};
+
+/** Further entries, each for one caller. */
+const ENTRIES_FOR: Readonly<Record<string, Modules>> = {
+  // An explanation solves and prices variants of a problem, below the level of requests.
+  'src/reasons': {
+    'src/solver': ['end-state', 'levels', 'minimum-saving', 'objective', 'progress', 'schedule', 'strategy'],
+    'src/solver/auto': ['pipeline', 'prover'],
+    'src/solver/bill': ['node-bill', 'traffic-costs'],
+    'src/solver/exact': ['incumbent'],
+    'src/solver/plan': ['level-claims', 'money'],
+    'src/solver/reserve': ['stranding'],
+    'src/solver/room': ['fit-nodes'],
+    'src/solver/search': ['fit', 'index'],
+    'src/solver/state': ['schedule-state'],
+    'src/solver/type-limit': ['choose', 'limited-step'],
+  },
+  // The sweeper undoes what each way of moving has written.
+  'client/agent/abandoned-run.ts': {
+    'client/execute/act': ['restore-costs'],
+    'client/execute/decide': ['ungated'],
+    'client/execute/decide/adopt': ['steps'],
+    'client/execute/decide/scale': ['surge-mark'],
+    'client/execute/nodes': ['reopen'],
+    'client/execute/observe': ['copies', 'watcher'],
+  },
+};
+
+export interface Import {
+  readonly file: string;
+  /** A package, or a path from the root of the repository. */
+  readonly target: string;
+}
+
+export const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
+
+const pathsOf = (modules: Modules): string[] =>
+  Object.entries(modules).flatMap(([folder, names]) => names.map((name) => `${folder}/${name}.ts`));
+
+const entersFolder = ({ file, target }: Import): boolean =>
+  FOLDERS.some((folder) => isWithin(target, folder) && !isWithin(file, folder));
+
+export function bypassesEntries({ file, target }: Import): boolean {
+  if (!entersFolder({ file, target })) return false;
+  const further = Object.entries(ENTRIES_FOR).flatMap(([caller, modules]) =>
+    isWithin(file, caller) ? [modules] : [],
+  );
+  return ![ENTRIES, ...further].flatMap(pathsOf).includes(target);
+}
+
+/** The entries that nothing outside their folder imports. */
+export function unusedEntries(imports: readonly Import[]): string[] {
+  const used = new Set(imports.filter(entersFolder).map(({ target }) => target));
+  return [ENTRIES, ...Object.values(ENTRIES_FOR)].flatMap(pathsOf).filter((path) => !used.has(path));
+}
