@@ -2,4 +2,4 @@
 export const SOLVER_VERSION = '0.3.0+f04855e0ab24';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+53f5a6d098f6';
+export const CONVERTER_VERSION = '0.3.0+b7eb27ca3e5e';

@@ -36,7 +36,10 @@ test("the agent's report advises its own settings, and the page its controls", a
   expect(forAgent(stuck, 'report').next.message).toBe(
     "in the agent's config, set policy.allowRecreate: true",
   );
-  expect(forPage(stuck).next).toMatchObject({ message: 'plan with "Allow downtime"', command: '' });
+  expect(forPage(stuck).next).toMatchObject({
+    message: 'plan with "Allow restarts with downtime"',
+    command: '',
+  });
   const saving = await report(file(list(big, small, web)), '--reserve', 'none');
   expect(forAgent(saving, 'report').next.message).toContain('set mode to approve or automatic');
   for (const each of [stuck, saving, await report(file(list(big, small, web)))]) {

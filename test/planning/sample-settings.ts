@@ -1,4 +1,4 @@
-import type { SettingName } from '../../src/planning/settings/definition.ts';
+import type { PlanningSettings } from '../../src/planning/settings/definition.ts';
 
 interface Sample {
   value: unknown;
@@ -21,7 +21,7 @@ const structure = (value: unknown, ...flags: string[]): Sample => ({
 const asJson = (flag: string, value: unknown): Sample => structure(value, flag, JSON.stringify(value));
 
 /** Every setting with a value that is not its default, for a cluster with the nodes a, b and c and the workload shop/web. */
-export const SAMPLE_SETTINGS: Record<SettingName, Sample> = {
+export const SAMPLE_SETTINGS: Record<keyof PlanningSettings, Sample> = {
   catalog: on('--catalog'),
   spot: on('--spot'),
   arm: on('--arm'),

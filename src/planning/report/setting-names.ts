@@ -5,7 +5,7 @@ export type Reader = NonNullable<Report['reader']>;
 
 /** By flag: its control on the page, and its key in the agent's config. `$` is the flag's value. */
 const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
-  '--allow-recreate': { page: '"Allow downtime"', agent: 'policy.allowRecreate: true' },
+  '--allow-recreate': { page: '"Allow restarts with downtime"', agent: 'policy.allowRecreate: true' },
   '--alpha': { page: '"Goal"', agent: 'planning.alpha' },
   '--alpha $': { page: '"Lowest cost"', agent: 'planning.alpha: $' },
   '--arm': { page: '"Arm nodes"', agent: 'planning.arm: true' },

@@ -24,7 +24,6 @@ export const PlanningSettings = z.strictObject({
   alpha: Money.optional().describe('Short for a `weighted` objective with this `alpha`.'),
 });
 export type PlanningSettings = z.infer<typeof PlanningSettings>;
-export type SettingName = keyof PlanningSettings;
 
 /** `auto` reads the cluster, and Prometheus if there is one. */
 export const USAGE_SOURCES = ['auto', 'metrics-api', 'prometheus', 'none'] as const;

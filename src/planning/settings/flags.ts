@@ -89,7 +89,7 @@ const NAMED_FLAGS = {
   pack: toggle('keepSpread', false, 'allow all replicas of a workload on one node'),
   'saving-curve': toggle('savingCurve', true, 'show what parts of the plan save'),
   drain: option('drain.nodes', 'A,B', 'empty these nodes regardless of cost'),
-  repair: toggle('repair', true, 'fix rules that are already broken, regardless of cost'),
+  repair: toggle('repair', true, 'move pods off unsuitable or overfull nodes at any cost'),
   'make-room': toggle(
     'makeRoom',
     true,

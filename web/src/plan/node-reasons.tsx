@@ -7,7 +7,7 @@ const REMEDIES: Partial<Record<Reason['rule'], string>> = {
   saving: 'Add cheaper capacity, or drain the node and accept the cost.',
   nowhere: 'Add a node that can run its pods.',
   movable: 'Unpin its pinned pods.',
-  surge: 'Allow downtime for pods that cannot run twice.',
+  surge: 'Allow restarts with downtime for pods that cannot run twice.',
   'node-capacity': 'Add capacity elsewhere, or lower the requests.',
   'transient-capacity': 'Add spare capacity for the replacement pods.',
   'node-not-ready': 'Repair or delete the node that is not ready.',

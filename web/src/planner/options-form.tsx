@@ -161,7 +161,7 @@ export function OptionsForm({
           onChange={(isOn) => setRestarts(isOn ? 'evictable' : 'replicated')}
         />
         <Check
-          label="Allow downtime"
+          label="Allow restarts with downtime"
           checked={permissions.allowRecreate ?? options.allowRecreate ?? false}
           onChange={(allowRecreate) => {
             setPermissions({ ...permissions, allowRecreate: undefined, unpin: undefined });
