@@ -21,6 +21,8 @@ const NO_STATE = new Uint8Array(0);
 interface Checkpoint extends StepResult {
   /** The new nodes that the smaller catalog keeps. Absent once the search of the whole one has begun. */
   chosen?: number[] | undefined;
+  /** Set in a second pass, where they cost nothing: a local search rarely opens a node that must replace several. */
+  arePaid?: boolean | undefined;
 }
 
 export function withSmallerCatalogFirst(strategy: Strategy): Strategy {
@@ -31,7 +33,7 @@ export function withSmallerCatalogFirst(strategy: Strategy): Strategy {
       const before: Checkpoint | undefined = bytes.length > 0 ? decodeRun(bytes) : undefined;
       const start = before ?? (await chooseNodes(problem, engine, workLimit));
       const next = await advance(strategy, problem, start, { units, engine, workLimit });
-      const { chosen: _, ...result } = next;
+      const { chosen: _, arePaid: __, ...result } = next;
       return { ...result, state: encodeRun(next), work: next.work - (before?.work ?? 0) };
     },
   };
@@ -54,10 +56,10 @@ async function chooseNodes(given: Problem, engine: Engine, workLimit: number): P
 async function advance(
   strategy: Strategy,
   problem: Problem,
-  { chosen, state, ...before }: Checkpoint,
+  { chosen, arePaid, state, ...before }: Checkpoint,
   { units, engine, workLimit }: { units: number; engine: Engine; workLimit: number },
 ): Promise<Checkpoint> {
-  const searched = chosen ? withOnly(problem, new Set(chosen)) : problem;
+  const searched = chosen ? withOnly(problem, new Set(chosen), arePaid) : problem;
   const end = chosen ? Math.ceil(SHARES.smaller * workLimit) : workLimit;
   const most = Math.max(1, Math.min(units, end - before.work));
   const found = await strategy.step(
@@ -75,11 +77,16 @@ async function advance(
   const bounds = chosen || found.bounds[0] < before.bounds[0] ? before.bounds : found.bounds;
   const proved = isProved(levelsOf(problem, evaluate(problem, best)), bounds);
   const next = { ...found, best, bounds, proved, work, done: found.done && (proved || !chosen) };
-  return chosen && (found.done || work >= end) ? { ...next, state: NO_STATE } : { ...next, chosen };
+  if (!chosen || (!found.done && work < end)) return { ...next, chosen, arePaid };
+  const hasSecondPass = !arePaid && !found.proved && work < end;
+  return { ...next, state: NO_STATE, ...(hasSecondPass && { chosen, arePaid: true }) };
 }
 
-function withOnly(problem: Problem, chosen: ReadonlySet<number>): Problem {
-  const isClosed = (node: number) =>
-    !chosen.has(node) && problem.ceilings?.some(({ weight }) => weight[node] > 0);
-  return withNodesClosed(problem, [...problem.nodeNames.keys()].filter(isClosed));
+function withOnly(problem: Problem, chosen: ReadonlySet<number>, arePaid = false): Problem {
+  const isLimited = (node: number) => problem.ceilings?.some(({ weight }) => weight[node] > 0);
+  const closed = [...problem.nodeNames.keys()].filter((node) => isLimited(node) && !chosen.has(node));
+  const price = problem.price.map((each, node) =>
+    arePaid && isLimited(node) && chosen.has(node) ? 0 : each,
+  );
+  return withNodesClosed({ ...problem, price }, closed);
 }
