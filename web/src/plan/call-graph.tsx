@@ -7,7 +7,7 @@ import type { Report } from '../../../src/planning/report/format.ts';
 import { Card, Scroller, Table } from '../ui/parts.tsx';
 
 type Network = Report['plan']['network'];
-type Call = Report['calls'][number] & { trend?: 'slower' | 'faster'; change?: string };
+type Call = Report['calls'][number] & { trend?: 'slower' | 'faster'; roundTrips?: string };
 
 const MAX_DRAWN = 60;
 const traffic = ({ bytesPerSecond }: Call): string =>
@@ -33,7 +33,7 @@ function withChanges(calls: readonly Call[], network: Network): Call[] {
         ({ from, to, before, after }) =>
           [
             `${from} ${to}`,
-            { trend, change: `${trend}: ${inMilliseconds(before)} → ${milliseconds(after)}` },
+            { trend, roundTrips: `${trend}: ${inMilliseconds(before)} → ${milliseconds(after)}` },
           ] as const,
       ),
     ),
@@ -58,7 +58,7 @@ export function CallGraph({
     const edges = busiest.map((call) => ({
       ...call,
       weight: Math.sqrt((call.bytesPerSecond ?? 0) / (busiest[0].bytesPerSecond || 1)),
-      label: [traffic(call), latency(call), call.change].filter(Boolean).join(', '),
+      label: [traffic(call), latency(call), call.roundTrips].filter(Boolean).join(', '),
     }));
     return {
       edges,
