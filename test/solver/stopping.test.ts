@@ -53,3 +53,11 @@ test.each<Options>([{}, { reserve: 'none' }])(
     expect(plan.work).toBeLessThan(1_000_000);
   },
 );
+
+test('few pods reach the spot fleet that the integer program proves best', async () => {
+  const { steps } = await report(smallCluster(10, 7, 21), {
+    reserve: 'none',
+    steps: ['instance-types', 'spot'],
+  });
+  expect(Math.round(Number(steps.at(-1)?.monthlyCost))).toBe(126);
+});

@@ -47,7 +47,12 @@ export function isTiny(problem: Problem): boolean {
 function leastBudget(problem: Problem): number {
   const { least } = budgetFor(problem);
   if (isTiny(problem) || hasLatencyLimits(problem) || problem.communication) return least;
-  return Math.min(least, FEW_REPLICAS.base + FEW_REPLICAS.perCube * problem.movableReplicas ** 3);
+  const base = FEW_REPLICAS.base[problem.isNew ? 'newNodes' : 'fixedFleet'];
+  return Math.min(least, base + FEW_REPLICAS.perCube * problem.movableReplicas ** 3);
+}
+
+export function hasShortBudget(problem: Problem): boolean {
+  return leastBudget(problem) < budgetFor(problem).least;
 }
 
 /**

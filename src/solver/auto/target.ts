@@ -3,9 +3,11 @@ import { spareNodes } from '../end-state.ts';
 import { evaluate } from '../levels.ts';
 import { hasFinalRules, hasFixedFleet } from '../objective.ts';
 import { applyRows, initialProgress, priceOf } from '../progress.ts';
+import { Rng } from '../rng.ts';
 import { rowsOf } from '../schedule.ts';
 import type { Task } from '../task.ts';
 import type { Context } from './context.ts';
+import { hasShortBudget } from './effort.ts';
 import { selectAmongCases, selectNodes } from './selection/branch-and-bound.ts';
 import { evenOutZones } from './selection/even-zones.ts';
 import { reserveGuesses, zoneGuesses } from './selection/guesses.ts';
@@ -14,7 +16,7 @@ import { type Goal, Master, type SelectionModel } from './selection/master.ts';
 import { countsOf } from './selection/node-choice.ts';
 import type { Pool } from './selection/pools.ts';
 import { type Attempts, gapOf, type State } from './state.ts';
-import { EFFORT, FINAL_RULES, inTurn, MARGIN, SMALL, VARIATION } from './tuning.ts';
+import { EFFORT, FEW_REPLICAS, FINAL_RULES, inTurn, MARGIN, SMALL, VARIATION } from './tuning.ts';
 
 const MOST_FAILURES = 12;
 /** Work units that the next attempt on any scope is taken to cost. */
@@ -73,7 +75,9 @@ export function* chooseTarget(
     ? poolCosts(context, state)[context.pools.indexOf(pool)]
     : priceOf(problem, end.hosted) + alpha * (end.moves + slots);
   const suggested = attempts.idle % 2 === 0 && attempts.idle < 6 ? attempts.suggested : undefined;
-  const point = suggested ?? (yield* solveMaster(context, state, scope, alpha, cutoff));
+  const isStalled = !context.isBrief && !pool && attempts.idle > 0 && hasShortBudget(problem);
+  const sampled = isStalled ? sampleCatalog(problem, state, attempts) : undefined;
+  const point = suggested ?? (yield* solveMaster(context, state, scope, alpha, cutoff, sampled));
   if (!point || !pool) return point;
   const target = [
     ...countsOf(model.fleet, (node) => end.hosted[node] > 0 || problem.price[node] === 0),
@@ -90,6 +94,7 @@ function* solveMaster(
   { pool, attempts }: Scope,
   alpha: number,
   cutoff: number,
+  sampled: Uint8Array | undefined,
 ): Task<number[] | undefined> {
   const { hosted } = initialProgress(problem);
   const start = [...countsOf(model.fleet, (node) => hosted[node] > 0 || problem.price[node] === 0), 0, 0];
@@ -99,10 +104,10 @@ function* solveMaster(
   const margin = (cut: Inequality): number =>
     cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
   let guesses = pool ? [] : guessesFor(model, attempts, state.stages);
-  const factor = isBrief ? FINAL_RULES.selectionWork : Math.min(4, 1 + attempts.idle);
+  const factor = workFactor(isBrief || sampled !== undefined, attempts);
   const work = (selectionWork(problem) * factor) / (pool ? 4 : 1);
   const { losses = FINAL_RULES.firstLosses } = attempts;
-  let closed = doubtedNodes(problem, state, pool);
+  let closed = sampled ?? doubtedNodes(problem, state, pool);
   for (;;) {
     const goal: Goal = {
       alpha,
@@ -129,6 +134,26 @@ function* solveMaster(
   attempts.failures = [];
   attempts.held = [];
   return undefined;
+}
+
+function workFactor(isShort: boolean, { idle }: Attempts): number {
+  return isShort ? FINAL_RULES.selectionWork : Math.min(4, 1 + idle);
+}
+
+/**
+ * For few replicas, the master keeps choosing small nodes that whole replicas cannot fill. Many short attempts, each
+ * without half of the catalogue's prices, find other fleets. Some also forget what earlier failures have taught.
+ * @returns the nodes that this attempt does without
+ */
+function sampleCatalog({ isNew, price }: Problem, state: State, attempts: Attempts): Uint8Array | undefined {
+  if (!isNew) return undefined;
+  const random = new Rng(state.random);
+  const { effort, margins, forgetsEvery } = FEW_REPLICAS;
+  attempts.effort = Math.min(attempts.effort, effort);
+  if (random.below(forgetsEvery) === 0)
+    Object.assign(attempts, { margin: margins[random.below(margins.length)], failures: [], held: [] });
+  const skipped = new Set([...new Set(price)].filter(() => random.below(2) === 0));
+  return isNew.map((each, node) => (skipped.has(price[node]) ? each : 0));
 }
 
 function guessesFor(

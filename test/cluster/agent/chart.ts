@@ -199,13 +199,14 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
       async () => {
         await assert.rejects(dryRun('server.enabled=true,server.replicas=2'), /needs PostgreSQL/);
         const text = await dryRun(
-          'server.enabled=true,server.database.existingSecret=db,agent.enabled=true,agent.tokenAudience=restow',
+          'server.enabled=true,server.database.existingSecret=db,server.issuerCaSecret=ca,agent.enabled=true,agent.tokenAudience=restow',
         );
         assert.match(text, /kind: Deployment\nmetadata: \{ name: restow-server.*\nspec:\n {2}replicas: 2/);
         assert.match(
           text,
           /kind: PodDisruptionBudget.*"RESTOW_DATABASE_URL"|"RESTOW_DATABASE_URL".*kind: PodDisruptionBudget/s,
         );
+        assert.match(text, /\/issuer-ca\/ca.crt.*mountPath: \/issuer-ca.*secretName: "ca"/s);
         assert.match(text, /RESTOW_API_KEY_FILE.*serviceAccountToken/s);
         assert.doesNotMatch(text, /volumeClaimTemplates|key: api-key/);
       },
