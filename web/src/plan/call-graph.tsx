@@ -132,7 +132,7 @@ export function CallGraph({
             Callee: ({ to }) => to,
             Traffic: traffic,
             'Latency limit': latency,
-            'Round trip': ({ change = '' }) => change,
+            'Round trip': ({ roundTrips = '' }) => roundTrips,
           }}
         />
       </details>
