@@ -13,7 +13,7 @@ import { inDocumentOrder } from '../src/model/input/document-order.ts';
 import { ErrorList } from '../src/model/input/error-list.ts';
 import { structureOf } from '../src/model/input/structure.ts';
 import type { InputError, InputErrors } from '../src/model/input-error.ts';
-import { Pools } from '../src/model/options/pools.ts';
+import { nodeSelectorsOf } from '../src/model/options/node-choice.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan, PlanClaim } from '../src/model/plan.ts';
 import { readCheck, readQuestion } from '../src/model/read-question.ts';
@@ -85,7 +85,7 @@ export async function report(
   };
   const source = holdsSnapshot(input)
     ? (input as Input)
-    : converted(await objectsOf(input), conversion, options?.pools);
+    : converted(await objectsOf(input), conversion, options);
   const request = requestOf(source, options);
   const { snapshot } = valid(readQuestion(request));
   const permissions = {
@@ -146,12 +146,12 @@ async function objectsOf(dump: string | object): Promise<ObjectSet> {
   return set;
 }
 
-function converted(objects: ObjectSet, settings: Settings, pools?: Options['pools']): ClusterSnapshot {
+function converted(objects: ObjectSet, settings: Settings, options?: Options): ClusterSnapshot {
   const errors = new ErrorList();
   checkSettings(settings, [], errors);
   if (errors.total > 0) throw new InvalidInputError(inDocumentOrder(settings, '', [errors]));
   try {
-    return valid(prepareDump(objects, { ...settings, pools: Pools.safeParse(pools).data }));
+    return valid(prepareDump(objects, { ...settings, pools: nodeSelectorsOf(options ?? {}) }));
   } catch (error) {
     throw asInvalid(error);
   }

@@ -58,7 +58,13 @@ export function validatePlan(
     ...slot,
     emptied: [...lastSlot].flatMap(([node, last]) => (last === i && !used.has(node) ? [node] : [])).sort(),
   }));
-  const approved = approve({ ...plan, slots, returnable: [] }, snapshot);
+  const drain = plan.options.drain && {
+    nodes: plan.options.drain.nodes.filter((node) => lastSlot.has(node) && !used.has(node)),
+  };
+  const approved = approve(
+    { ...plan, options: { ...plan.options, ...(drain && { drain }) }, slots, returnable: [] },
+    snapshot,
+  );
   if (approved.open?.length && runPolicy.open === undefined)
     return "the plan needs new nodes; set open: karpenter in the agent's configuration";
   // A repair must not move them either.

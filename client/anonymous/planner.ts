@@ -12,8 +12,10 @@ import { labels } from './scheduling.ts';
 import { anonymized, nodeCopy, renamedWorkload } from './snapshot.ts';
 
 /** The options that name nodes or workloads. */
-const CHOICES = ['include', 'exclude', 'keep', 'drain', 'reserve'] as const;
-type Choice = { readonly [List in 'nodes' | 'workloads' | 'namespaces']?: readonly string[] };
+const CHOICES = ['include', 'exclude', 'keep', 'drain', 'evacuate', 'reserve'] as const;
+type Choice = { readonly [List in 'nodes' | 'workloads' | 'namespaces']?: readonly string[] } & {
+  readonly selector?: Record<string, string>;
+};
 
 /** Wraps a planner so that it sees only pseudonyms. Real names are restored in its answers and messages. */
 export function anonymous(planner: Planner): Planner {
@@ -70,12 +72,13 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
   const named = CHOICES.flatMap((option) => {
     const choice = (options as Partial<Record<(typeof CHOICES)[number], Choice | 'none'>>)[option];
     if (choice === undefined || choice === 'none') return [];
-    const { nodes, workloads, namespaces } = choice;
+    const { nodes, workloads, namespaces, selector } = choice;
     return [
       [
         option,
         {
           ...choice,
+          ...(selector && { selector: labels(rename)(selector) }),
           ...(nodes && { nodes: nodes.map((name) => rename('node', name)) }),
           ...(namespaces && { namespaces: namespaces.map((name) => rename('namespace', name)) }),
           ...(workloads && { workloads: workloads.map((ref) => renamedWorkload(rename, ref)) }),

@@ -36,6 +36,11 @@ ${EXECUTION_HELP}`,
       await removeUnused(context, await cleanupCommand(context.journal, values, terminal, kube.title));
       const emptied = await finish(context);
       terminal.say(`Ended after ${progress.slot} of ${runSpec.slots.length} slots`);
+      const named = runSpec.approval?.required?.filter((name) => !emptied.includes(name)) ?? [];
+      if (named.length > 0)
+        terminal.say(
+          `Nodes named for a drain stay cordoned. To lift that: kubectl uncordon ${named.join(' ')}`,
+        );
       const next =
         runSpec.terms?.emptied === 'cluster-autoscaler'
           ? 'left to the Cluster Autoscaler'

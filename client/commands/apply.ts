@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { isReplicatedOnly } from '../../src/model/options/restarts.ts';
+import type { Plan } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { ObjectIndex } from '../../src/planning/object-index.ts';
 import {
@@ -17,7 +18,7 @@ import { oldVersion } from '../doctor/server.ts';
 import { dryRunText, rejectionLines } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { endRun, idleNodes } from '../execute/end-run.ts';
-import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
+import { EXECUTION_FLAGS, EXECUTION_HELP, type ExecutionValues, execute } from '../execute/executing.ts';
 import { Journal, type RunSpec, UNFINISHED_RUN } from '../execute/journal/journal.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import { heldNodes } from '../execute/nodes/held-room.ts';
@@ -32,9 +33,10 @@ import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { commandText, connectionOf } from '../terminal/command-line.ts';
 import { type Caution, difference } from '../terminal/difference.ts';
 import { Failure } from '../terminal/failure.ts';
-import { readFlags, UsageError } from '../terminal/flags.ts';
+import { type FlagValues, readFlags, UsageError } from '../terminal/flags.ts';
 import { warner } from '../terminal/layout.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import type { Command } from './command.ts';
 import { requireYes } from './consent.ts';
 import { onePlan, planFrom, warnOfMissingReserve } from './plan-file.ts';
@@ -73,96 +75,108 @@ ${TERMS_HELP}
 ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
-    // As in kubectl, a bare `--dry-run` means `--dry-run=client`.
-    const args = argv.map((arg) => (arg === '--dry-run' ? '--dry-run=client' : arg));
-    const { values: flags, positionals } = readFlags(args, FLAGS);
-    const configured = withConfiguredPrices(flags);
-    const values = {
-      ...flags,
-      prices: configured.prices,
-      network: configured.network,
-      prometheus: flags['health-query'] === undefined ? flags.prometheus : configured.prometheus,
-    };
-    const dryRun = dryRunOf(positionals, values['dry-run']);
+    const { values: flags, positionals } = readFlags(withDryRunValue(argv), FLAGS);
+    const dryRun = dryRunOf(positionals, flags['dry-run']);
     const file = onePlan(positionals);
-    const terms = termsOf(values);
-    const plan = planFrom(file);
-    const prices = { ...pricesFrom(values.prices), ...assumedBy(plan) };
-    const extraMoves = wholeNumber('--extra-moves', values['extra-moves']);
-    const { kubeconfig, context } = values;
-    // Here `--prometheus` serves the health query, not node prices.
-    const asked = { kubeconfig, context, prices: values.prices };
-    const kube = await connect(values, terminal);
-    const cluster = await seen(asked, assumedBy(plan));
-    const { snapshot, collected } = cluster;
-    const foreign = foreignReason(plan, snapshot);
-    if (foreign) throw new Failure(`${foreign}. Choose its cluster with --context`);
-    const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
-    // Otherwise that run's moves would show as drift first.
-    if (dryRun === 'none' && (await Journal.read(kube))) throw new Failure(UNFINISHED_RUN);
-    const [tooOld] = oldVersion({
-      version: (await kube.get<{ gitVersion: string }>('/version').catch(throwUnless(404)))?.gitVersion ?? '',
-    });
-    if (tooOld !== undefined) throw new Failure(tooOld.reason);
-    const gatekeeper = await Gatekeeper.of(kube, values);
-    warnOfMissingReserve(plan, snapshot, warner(terminal));
-    for (const { message } of cluster.warnings.filter(({ code }) => KARPENTER_WARNINGS.includes(code)))
-      warner(terminal)(message);
-    const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
-    const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
-    const ofPlan = runSpecOf(plan, snapshot, prices);
-    const planned = { ...ofPlan, network: { ...ofPlan.network, ...network }, terms, approval };
-    const repaired = await preflight(kube, cluster, planned, ungated, {
-      api: gatekeeper.api,
-      mayShrink: true,
-      // Without an installation, missing permissions would hide the cause.
-      ignoresRights: dryRun === 'client' || !isInstalled(collected),
-    });
-    const runSpec = { ...planned, approval: repaired.approval };
-    const remaining = [
-      ...repaired.slots,
-      ...withoutPods(
-        repaired.deferred,
-        ({ workload, from }) =>
-          repaired.staying.has(workload) || repaired.skipped.get(from)?.isTemporary === false,
-      ),
-    ];
-    terminal.out(
-      difference(plan, remaining, await cautions(kube, cluster, repaired)) + outlook(runSpec, repaired),
-    );
-    if (dryRun === 'client') return repaired.skipped.size > 0 ? 1 : 0;
-    if (plan.slots.length === 0 && idleNodes(approval, terms).length === 0) return 0;
-    if (!isInstalled(collected))
-      throw new Failure(
-        `${NOT_INSTALLED}\n  ${commandText(['kubectl', 'restow', 'install'], { user: 'NAME', ...connectionOf(values) })}`,
-      );
-    if (dryRun === 'server') {
-      await Journal.begin(kube.dryRun(), runSpec, { run: 'dry-run', epoch: 0, slot: 0 });
-      if (repaired.rejections.length > 0) return 1;
-      terminal.out(dryRunText([]));
-      return 0;
-    }
-    await requireYes(
-      `Apply ${counted(movesOf(remaining).length, 'moves')} to ${kube.title}?`,
-      values.yes,
-      terminal,
-    );
-    const run = randomBytes(4).toString('hex');
-    let known: Collected | undefined = collected;
-    return execute(
-      values,
-      terminal,
-      (kube, { epoch }) => Journal.begin(kube, runSpec, { run, epoch, slot: 0 }),
-      async (run, context) => {
-        const lists = known;
-        // The lists are used only once, because they are stale after an API outage.
-        known = undefined;
-        await run.carryOut(lists);
-        await endRun(context);
-      },
-    );
+    return checkAndApply(() => planFrom(file), flags, dryRun, terminal);
   },
 };
+
+/**
+ * Checks a plan against the cluster, asks, and runs it.
+ * @param planOf called once the flags are known to be valid
+ */
+export async function checkAndApply(
+  planOf: () => Plan | Promise<Plan>,
+  flags: FlagValues<typeof FLAGS> & Pick<ExecutionValues, 'timeoutMs'>,
+  dryRun: string,
+  terminal: Terminal,
+): Promise<0 | 1> {
+  const configured = withConfiguredPrices(flags);
+  const values = {
+    ...flags,
+    prices: configured.prices,
+    network: configured.network,
+    prometheus: flags['health-query'] === undefined ? flags.prometheus : configured.prometheus,
+  };
+  const terms = termsOf(values);
+  const plan = await planOf();
+  const prices = { ...pricesFrom(values.prices), ...assumedBy(plan) };
+  const extraMoves = wholeNumber('--extra-moves', values['extra-moves']);
+  const { kubeconfig, context } = values;
+  // Here `--prometheus` serves the health query, not node prices.
+  const asked = { kubeconfig, context, prices: values.prices };
+  const kube = await connect(values, terminal);
+  const cluster = await seen(asked, assumedBy(plan));
+  const { snapshot, collected } = cluster;
+  const foreign = foreignReason(plan, snapshot);
+  if (foreign) throw new Failure(`${foreign}. Choose its cluster with --context`);
+  const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
+  // Otherwise that run's moves would show as drift first.
+  if (dryRun === 'none' && (await Journal.read(kube))) throw new Failure(UNFINISHED_RUN);
+  const [tooOld] = oldVersion({
+    version: (await kube.get<{ gitVersion: string }>('/version').catch(throwUnless(404)))?.gitVersion ?? '',
+  });
+  if (tooOld !== undefined) throw new Failure(tooOld.reason);
+  const gatekeeper = await Gatekeeper.of(kube, values);
+  warnOfMissingReserve(plan, snapshot, warner(terminal));
+  for (const { message } of cluster.warnings.filter(({ code }) => KARPENTER_WARNINGS.includes(code)))
+    warner(terminal)(message);
+  const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
+  const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
+  const ofPlan = runSpecOf(plan, snapshot, prices);
+  const planned = { ...ofPlan, network: { ...ofPlan.network, ...network }, terms, approval };
+  const repaired = await preflight(kube, cluster, planned, ungated, {
+    api: gatekeeper.api,
+    mayShrink: true,
+    // Without an installation, missing permissions would hide the cause.
+    ignoresRights: dryRun === 'client' || !isInstalled(collected),
+  });
+  const runSpec = { ...planned, approval: repaired.approval };
+  const remaining = [
+    ...repaired.slots,
+    ...withoutPods(
+      repaired.deferred,
+      ({ workload, from }) =>
+        repaired.staying.has(workload) || repaired.skipped.get(from)?.isTemporary === false,
+    ),
+  ];
+  terminal.out(
+    difference(plan, remaining, await cautions(kube, cluster, repaired)) + outlook(runSpec, repaired),
+  );
+  if (dryRun === 'client') return repaired.skipped.size > 0 ? 1 : 0;
+  if (plan.slots.length === 0 && approval.drain.length + idleNodes(approval, terms).length === 0) return 0;
+  if (!isInstalled(collected))
+    throw new Failure(
+      `${NOT_INSTALLED}\n  ${commandText(['kubectl', 'restow', 'install'], { user: 'NAME', ...connectionOf(values) })}`,
+    );
+  if (dryRun === 'server') {
+    await Journal.begin(kube.dryRun(), runSpec, { run: 'dry-run', epoch: 0, slot: 0 });
+    if (repaired.rejections.length > 0 || approval.required?.some((name) => repaired.skipped.has(name)))
+      return 1;
+    terminal.out(dryRunText([]));
+    return 0;
+  }
+  await requireYes(
+    `Apply ${counted(movesOf(remaining).length, 'moves')} to ${kube.title}?`,
+    values.yes,
+    terminal,
+  );
+  const run = randomBytes(4).toString('hex');
+  let known: Collected | undefined = collected;
+  return execute(
+    values,
+    terminal,
+    (kube, { epoch }) => Journal.begin(kube, runSpec, { run, epoch, slot: 0 }),
+    async (run, context) => {
+      const lists = known;
+      // The lists are used only once, because they are stale after an API outage.
+      known = undefined;
+      await run.carryOut(lists);
+      await endRun(context);
+    },
+  );
+}
 
 function isInstalled(collected: Collected): boolean {
   const namespaces = collected.all('Namespace');
@@ -182,7 +196,12 @@ async function cautions(
   return protectionWarnings(movedUnprotected(unprotectedWorkloads(snapshot, objects), { slots }));
 }
 
-function dryRunOf(positionals: readonly string[], value = 'none'): string {
+/** As in kubectl, a bare `--dry-run` means `--dry-run=client`. */
+export function withDryRunValue(argv: readonly string[]): string[] {
+  return argv.map((arg) => (arg === '--dry-run' ? '--dry-run=client' : arg));
+}
+
+export function dryRunOf(positionals: readonly string[], value = 'none'): string {
   if (!['client', 'server', 'none'].includes(value))
     throw new UsageError(`--dry-run must be client, server or none, not ${value}`);
   if (positionals.length > 1 && positionals.includes('server'))
@@ -202,6 +221,7 @@ function outlook(runSpec: RunSpec, repaired: Preflight): string {
     lines.push(
       `The plan states no pace, so pods leave ${counted(nodesPerBatch, 'nodes')} at a time (plan --nodes-per-slot)`,
     );
+  if (approval.required?.length) lines.push(`Cordons first: ${approval.required.join(', ')}`);
   if (open.length > 0) lines.push(`Adds nodes: ${open.map(({ name }) => name).join(', ')}`);
   const held = heldNodes(approval);
   if (held.length > 0) lines.push(`Cordons until their room is free for pending pods: ${held.join(', ')}`);
@@ -218,11 +238,14 @@ function outlook(runSpec: RunSpec, repaired: Preflight): string {
     );
   if (repaired.drift.length > 0)
     lines.push(
-      repaired.staying.size > 0
-        ? 'The plan was repaired:'
-        : 'The cluster has changed since the plan was made:',
+      driftHeading(repaired),
       ...driftLines(repaired),
       savingText(approval, repaired.inUse, 'expected'),
     );
   return lines.map((line) => `${line}\n`).join('');
+}
+
+function driftHeading({ staying, skipped, approval }: Preflight): string {
+  if (approval.required?.some((name) => skipped.has(name))) return 'The drain cannot finish now:';
+  return staying.size > 0 ? 'The plan was repaired:' : 'The cluster has changed since the plan was made:';
 }

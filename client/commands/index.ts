@@ -8,6 +8,7 @@ import type { Command } from './command.ts';
 import { commit } from './commit.ts';
 import { copyData } from './copy-data.ts';
 import { doctor } from './doctor.ts';
+import { drain } from './drain.ts';
 import { explain } from './explain.ts';
 import { firstKey } from './first-key.ts';
 import { install, uninstall } from './install.ts';
@@ -29,7 +30,7 @@ import { watch } from './watch.ts';
 /** The commands by task, in the order in which they are listed. */
 export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Command>>>> = {
   'Plan (changes nothing):': { plan, explain, snapshot, check, prices },
-  'Apply a plan:': { doctor, apply, status, watch, pause, resume, commit, rollback, abort, verify },
+  'Apply a plan:': { doctor, apply, drain, status, watch, pause, resume, commit, rollback, abort, verify },
   'Run in the cluster:': { install, uninstall, agent, sweep },
   'Serve the API:': { serve, 'first-key': firstKey, backup, 'copy-data': copyData },
   'Measure the network and generate input:': { network, delays, 'call-graph': callGraph, workload },

@@ -33,7 +33,7 @@ ${EXECUTION_HELP}`,
       await run.finishSlot(true);
       const { runSpec, progress } = journal;
       await uncordon(kube, progress.run, await cordonedBy(kube, progress.run));
-      await reopen(kube, progress.unmarked ?? []);
+      await reopen(kube, [...new Set([...(progress.unmarked ?? []), ...(runSpec.approval?.required ?? [])])]);
       const { snapshot } = read(await collect(kube), runSpec.prices, 'the cluster');
       const back = await planRollback(runSpec, snapshot, true);
       for (const line of back.lost) terminal.say(`${colour('yellow', 'Not undone')}: ${line}`);

@@ -14,6 +14,7 @@ import { assertReplacements } from './guard/removal.ts';
 import type { Journal, UnderWay } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
 import { markNodes } from './nodes/apply-marks.ts';
+import { uncordon } from './nodes/cordon.ts';
 import { isUnneeded } from './nodes/emptied-label.ts';
 import { heldNodes } from './nodes/held-room.ts';
 import { shieldEvenIfDrifted, surgeSources } from './nodes/shield.ts';
@@ -21,6 +22,7 @@ import { failedReplacements } from './observe/copies.ts';
 import { nodeNamed } from './observe/nodes.ts';
 import { isLive, uidOf } from './observe/pods.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
+import type { Group } from './plan/group.ts';
 import { nodeEvents, recordEvents, workloadEvents } from './status/events.ts';
 import { awaitBalancers } from './wait/balancers.ts';
 import { awaitTermination } from './wait/termination.ts';
@@ -117,11 +119,15 @@ async function undo(
   await journal.write({ stage: 'undo' });
   // A recreated pod that goes back needs its old node.
   await markNodes(kube, nodesToCordon(journal, batch), 'open', { journal });
+  const lent = requiredSources(journal, batch, groups);
+  await uncordon(kube, journal.progress.run, lent);
   try {
     await whileSteering(batch, groups, 'undo', () => reconcileGroups(batch, groups, 'undo', timeouts));
   } catch (error) {
     if (!(error instanceof Stuck)) throw error;
     return pause(journal, `the slot cannot be undone yet: ${error.message}`);
+  } finally {
+    if (batch.lease.isHeld) await markNodes(kube, lent, 'close', { journal });
   }
   // Nothing else deletes the pods that a kubelet has failed. An eviction needs no further permission.
   for (const pod of failedReplacements(groups, batch.pods.all))
@@ -131,4 +137,14 @@ async function undo(
     say(line);
   await journal.write({ stage: undefined }, { ...underWay, groups: [] });
   SLOTS_TAKEN_BACK.add();
+}
+
+/** The cordoned nodes, named for a drain, to which an undo may have to steer a pod back. */
+function requiredSources({ runSpec }: Journal, { nodes }: BatchContext, groups: readonly Group[]): string[] {
+  const sources = groups.flatMap(({ way: method, errands }) =>
+    method === 'recreate' ? errands.map(({ from }) => from) : [],
+  );
+  return (approvalOf(runSpec).required ?? []).filter(
+    (name) => sources.includes(name) && nodeNamed(nodes.all, name)?.spec?.unschedulable,
+  );
 }

@@ -32,7 +32,10 @@ export async function endRun(
   for (const line of room.lines) say(line);
   if (runPolicy.commit && !isCommitted) {
     await markNodes(kube, Object.keys(skipped), 'open', { journal });
-    await journal.write({ waits: { for: 'commit' } });
+    await journal.write({
+      waits: { for: 'commit' },
+      shortfall: undrainedLines(approval, Object.keys(skipped))[0],
+    });
     for (const [node, why] of Object.entries(skipped)) say(`${node} stays: ${why}`);
     say(
       `${colour('green', 'All slots are done')}. End the run with kubectl restow commit, or undo it with kubectl restow rollback${withConnection(kube.connection)}`,
@@ -72,7 +75,7 @@ export async function endRun(
   await record?.(shortfall, isFromLoad);
   await finish(context, [...leaving, ...unused]);
   await recordEvents(context, nodeEvents(removed, 'GivenBack', 'removing this empty node'));
-  for (const line of reasons) say(line);
+  for (const line of [...reasons, ...undrainedLines(approval, [...kept.keys()])]) say(line);
   say(
     `${isIncomplete ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,
   );
@@ -80,6 +83,11 @@ export async function endRun(
   if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
   const idle = [...new Set(approval.idle).difference(occupied)];
   for (const line of stillBilled(leftCordoned, idle, approval, runPolicy)) say(line);
+}
+
+function undrainedLines({ required = [] }: Approval, staying: readonly string[]): string[] {
+  const names = required.filter((name) => staying.includes(name));
+  return names.length > 0 ? [`Not drained, so not safe to shut down: ${names.join(', ')}`] : [];
 }
 
 /** The saving of a run that ends early, which may have added nodes and emptied none. */
@@ -92,9 +100,11 @@ export async function savingSoFar({ kube, journal }: RunContext): Promise<string
 function stillBilled(
   cordoned: readonly string[],
   idle: readonly string[],
-  { required = [] }: Approval,
+  { required = [], isEvacuation }: Approval,
   { emptied = 'none' }: RunPolicy,
 ): string[] {
+  if (isEvacuation)
+    return cordoned.length > 0 ? [`After the maintenance: kubectl uncordon ${cordoned.join(' ')}`] : [];
   const who = emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
   const lines =
     cordoned.length > 0 ? [`Empty and cordoned, and billed until ${who} them: ${cordoned.join(', ')}`] : [];

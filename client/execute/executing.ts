@@ -48,6 +48,8 @@ export interface ExecutionValues extends GateOptions, TimeoutValues {
   readonly step?: boolean | undefined;
   /** Set by the agent, which resolves its own pauses. */
   readonly hold?: RunContext['hold'];
+  /** After this long, the run pauses as on Ctrl-C. */
+  readonly timeoutMs?: number | undefined;
   readonly 'take-over'?: boolean | undefined;
 }
 
@@ -79,6 +81,11 @@ export async function execute(
   };
   // A second signal ends the process at once.
   for (const signal of SIGNALS) process.once(signal, interrupt);
+  const timeOut = (): void => {
+    terminal.say('The time of --timeout is up');
+    lease.interrupt();
+  };
+  const timer = values.timeoutMs ? setTimeout(timeOut, Math.min(values.timeoutMs, 2 ** 31 - 1)) : undefined;
   let journal: Journal | undefined;
   try {
     const firstJournal = await begin(kube, lease);
@@ -109,6 +116,7 @@ export async function execute(
     if (!isPaused) throw error;
     return 1;
   } finally {
+    clearTimeout(timer);
     for (const signal of SIGNALS) process.off(signal, interrupt);
     // The lease must stay if another client's run exists.
     journal ??= await Journal.read(kube).catch(() => undefined);

@@ -70,6 +70,8 @@ export class Reconciler {
     const namespaces = [...new Set(movesOf(runSpec.slots).map(namespaceOf))];
     const ungated = approval.ruledOut?.ungated ?? (await gatekeeper.objection(namespaces));
     const collected = await awaitWithdrawnCopies(this.#context, known?.isFresh ? known : await collect(kube));
+    const named = approval.required?.flatMap((name) => nodeNamed(collected.all('Node'), name) ?? []) ?? [];
+    await markNodes(kube, named, 'close', { journal });
     const state = read(collected, runSpec.prices, 'the cluster');
     this.#services ??= await listServices(kube);
     const input = repairInputOf(

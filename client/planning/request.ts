@@ -1,3 +1,4 @@
+import { nodeSelectorsOf } from '../../src/model/options/node-choice.ts';
 import { Options } from '../../src/model/options.ts';
 import { type PlanRequest, readQuestion } from '../../src/model/read-question.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
@@ -26,7 +27,7 @@ export async function readRequest(
   terminal: Terminal,
   deferOffers?: CatalogSettings['deferOffers'],
 ): Promise<PlanRequest> {
-  const pools = Options.shape.pools.safeParse(chosenOptions(values).pools).data;
+  const pools = nodeSelectorsOf(chosenOptions(values));
   const manifests = await manifestsOf(values);
   const opensNodes =
     manifests ||

@@ -29,7 +29,7 @@ export function difference(
     },
   );
   const emptied = [...new Set(slots.flatMap((slot) => slot.emptied))].filter(
-    (node) => !options?.keep?.nodes.includes(node),
+    (node) => !options?.keep?.nodes.includes(node) || options.drain?.nodes.includes(node),
   );
   const { saved, savedPercent } = billOf({ cost, bill });
   const { currency } = cost;
@@ -41,7 +41,11 @@ export function difference(
     '',
     `Disruption: ${disruptionOf(remaining, options)}`,
     emptied.length === 0 ? 'Empties no nodes' : `Empties: ${emptied.join(', ')}`,
-    `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, ${perMonth(saved)} ${currency} per month`,
+    ...(options?.evacuate
+      ? []
+      : [
+          `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, ${perMonth(saved)} ${currency} per month`,
+        ]),
     ...condensed(cautions).map((text) => `Caution: ${text}`),
     ...condensed(ofMoved(warnings, { placement, slots: remaining })).map((text) => `Warning: ${text}`),
   ].join('\n')}\n`;

@@ -4,6 +4,7 @@ import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
 import { blockerText, causeText, subjectsOf } from '../../src/planning/report/blockers.ts';
+import { drainHeadline } from '../../src/planning/report/drain.ts';
 import type { Effects, Report, Risk, Step } from '../../src/planning/report/format.ts';
 import { freeMixText } from '../../src/planning/report/free-mix.ts';
 import { latencyAdvice } from '../../src/planning/report/keep-latency.ts';
@@ -83,7 +84,8 @@ export function screenTop(report: Report, width: number, room = SCREEN_LINES): S
   const warnings = shown.map(({ source, message }) =>
     wrapped(message, width, '  ! ').map((text): ScreenLine => ({ text, isOfInput: source === 'input' })),
   );
-  const left = room - lines.length - others.length - (plan.options.makeRoom ? 2 : ADVICE_LINES);
+  const left =
+    room - lines.length - others.length - (plan.options.makeRoom || plan.options.evacuate ? 2 : ADVICE_LINES);
   const rest = (count: number): ScreenLine => ({ text: `  ! ${counted(count, 'more warnings')}: -o wide` });
   const moves = plan.slots
     .flatMap((slot) => slot.moves)
@@ -111,9 +113,14 @@ function factsOf(report: Report, width: number): string[] {
   const [before, after] = [monthlyBill.before, monthlyBill.after].map(roughly);
   const prices = isEstimated ? ', at estimated prices' : '';
   const action = actionText(report, width);
-  const isSaving = action !== '' && !plan.violations?.length && roomHeadline(report) === undefined;
+  const isSaving =
+    action !== '' &&
+    !plan.violations?.length &&
+    (roomHeadline(report) ?? drainHeadline(report)) === undefined;
   const isPartial = report.risks?.some(({ code }) => code === 'no-price');
   const bill = `${isPartial ? 'at least ' : isEstimated ? 'about ' : ''}${before} ${currency} a month for ${counted(cluster.before.nodes, 'nodes')}`;
+  const { drain } = plan.options;
+  const isRepacking = drain && report.nodesToRemove.some((name) => !drain.nodes.includes(name));
   const requested = requestedText(report);
   const gpus = gpuText(cluster);
   const hasIdleGpus = [cluster.before, cluster.after].some(
@@ -122,6 +129,7 @@ function factsOf(report: Report, width: number): string[] {
   return [
     isSaving ? `${savingText(report)}: ${before} today → ${after}${prices}` : report.headline,
     action,
+    isRepacking && 'This also removes other nodes. To empty only the named ones, use --evacuate.',
     !isSaving && `You pay ${bill} today${before === after ? '' : `, and then ${after}`}${prices}.`,
     // Beside a saving, only a resource that the reader may not expect is worth a line.
     requested &&
@@ -225,7 +233,7 @@ function requestedInVain({ steps }: Report): string[] {
 /** The blocker that could free the most and that no step lifts. Without one, why no single remedy helps. */
 function blockerLines(report: Report, width: number, room: number): string[] {
   const { blockers, steps, plan, nodesToRemove: removed } = report;
-  if (plan.options.makeRoom) return [];
+  if (plan.options.makeRoom || plan.options.evacuate) return [];
   const isLifted = (cause: string): boolean =>
     cause === 'recreate' || steps.some(({ options }) => options.unpin?.includes(cause));
   const [best] = blockers

@@ -108,6 +108,7 @@ const ENTRIES: Modules = {
     'advice',
     'bill-today',
     'blockers',
+    'drain',
     'calls',
     'findings',
     'format',

@@ -179,7 +179,9 @@ export function resolveOptions(given: Snapshot, options: Options): ResolvedOptio
   const allowRecreate = options.allowRecreate ?? false;
   const mayMove = { exclude, allowRecreate, restarts: options.restarts };
   const { movable, down } = countMovable(snapshot, mayMove);
-  const objective = options.objective ?? { kind: 'weighted' as const };
+  const objective =
+    options.objective ??
+    (options.evacuate ? { kind: 'lexicographic' as const } : { kind: 'weighted' as const });
   return withComparableGap<ResolvedOptions>({
     objective:
       objective.kind === 'lexicographic'

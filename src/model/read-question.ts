@@ -6,7 +6,12 @@ import { duplicatePools, unknownNames } from './input/option-names.ts';
 import { optionsErrors } from './input/options-errors.ts';
 import { type Index, moneyRange } from './input/ranges.ts';
 import { field } from './input/readable.ts';
-import { contradictions, tooSmallPools, unknownResources } from './input/senseless-options.ts';
+import {
+  contradictions,
+  impossibleEvacuation,
+  tooSmallPools,
+  unknownResources,
+} from './input/senseless-options.ts';
 import { hasErrors, snapshotErrors } from './input/snapshot-errors.ts';
 import { structureOf, unknownFieldText } from './input/structure.ts';
 import { impossibleTarget, targetWithStrategy } from './input/target.ts';
@@ -88,6 +93,7 @@ export function choiceErrors(
     duplicatePools,
     openedTwice,
     contradictions,
+    impossibleEvacuation,
     unknownResources,
     tooSmallPools,
     targetWithStrategy,

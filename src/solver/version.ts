@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+7e8cc6e22861';
+export const SOLVER_VERSION = '0.3.0+e6eb7dda5ea6';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+b7eb27ca3e5e';
+export const CONVERTER_VERSION = '0.3.0+81d10644d71c';

@@ -18,6 +18,7 @@ import { KUBELET } from './busy/kubelet.ts';
 import { NEW_NODES, testKarpenter } from './busy/new-nodes.ts';
 import { OWNERS, OWNERS_CLUSTER } from './busy/owners.ts';
 import { platforms } from './busy/platforms.ts';
+import { POOL_ROLL } from './busy/pool-roll.ts';
 import { RESUME } from './busy/resume.ts';
 import { roomScenarios } from './busy/room.ts';
 import { playScenarios } from './busy/scenario.ts';
@@ -73,6 +74,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['reserve', () => playScenarios(cases, dayAfter(seed), isFull)],
   ['databases', () => playScenarios(cases, [...DATABASES, ...UNGATED_DATABASES], isFull, WITHOUT_POLICIES)],
   ['databases-gated', () => playScenarios(cases, DATABASES, isFull)],
+  ['drain', () => playScenarios(cases, POOL_ROLL, isFull, WITHOUT_POLICIES)],
   ['waits', () => playScenarios(cases, WAITS, isFull)],
   ['resume', () => playScenarios(cases, [...RESUME, ...KUBELET], isFull)],
   ['platforms', () => playScenarios(cases, platforms('1.34'), isFull, WITHOUT_POLICIES)],

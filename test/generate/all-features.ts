@@ -70,6 +70,7 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
   const { drain, repair, minimumSaving: __, ...forRoom } = options;
   if (isWaiting && draw.chance(0.35))
     return { snapshot, options: { ...forRoom, savingCurve: false, makeRoom: true } };
+  if (drain?.nodes.length && inner % 2 === 0) return { snapshot, options: { ...forRoom, evacuate: drain } };
   const minimum = !drain &&
     !repair &&
     draw.chance(0.2) && { minimumSaving: { plan: draw.pick(['1%', '25%', 2]) } };

@@ -60,6 +60,7 @@ export const SAMPLE_SETTINGS: Record<keyof PlanningSettings, Sample> = {
   ),
   keep: structure({ nodes: ['c'] }, '--keep', 'c'),
   drain: structure({ nodes: ['c'] }, '--drain', 'c'),
+  evacuate: structure({ nodes: ['c'] }, '--evacuate', 'c'),
   repair: on('--repair'),
   makeRoom: on('--make-room'),
   keepRoom: on('--ignore-pending', false),

@@ -25,7 +25,7 @@ test('a fixed cluster reserves rollouts and node loss, unless the request decide
   const snapshot = snapshotOf({ a: {}, b: {} });
   expect(withDefaults(snapshot, {}).reserve).toEqual({ rollouts: true, nodeLoss: true });
   expect(withDefaults(snapshot, { reserve: 'none' }).reserve).toBe('none');
-  expect(withDefaults(snapshot, { drain: { nodes: ['a'] } }).reserve).toBeUndefined();
+  expect(withDefaults(snapshot, { evacuate: { nodes: ['a'] } }).reserve).toBeUndefined();
 });
 
 test('groups that an autoscaler grows have no default reserve', () => {

@@ -1,6 +1,7 @@
 /** `npm run suite -- weeks`: the agent through simulated weeks. The last line is `N passed, N failed`. */
 import { readFlags } from '../../client/terminal/flags.ts';
 import type { Check } from './judge.ts';
+import { DRAINS } from './marks/drains.ts';
 import { failEachWrite, playPerson } from './marks/faults.ts';
 import { Site } from './marks/site.ts';
 import { STORIES } from './marks/stories.ts';
@@ -43,7 +44,8 @@ function attempt(name: string, play: Promise<unknown>): Promise<void> {
 
 for (const scenario of part('scenarios', SCENARIOS))
   await attempt(scenario.name, playScenario(scenario, log));
-for (const story of part('stories', STORIES)) await attempt(story.name, Site.play(story, story.play));
+for (const story of part('stories', [...STORIES, ...DRAINS]))
+  await attempt(story.name, Site.play(story, story.play));
 for (const fault of part('kills', ['kill', 'lost answer'] as const))
   for (const remover of ['karpenter', 'cluster-autoscaler'] as const)
     await attempt(`a ${fault} at each write, beside ${remover}`, failEachWrite(fault, remover));

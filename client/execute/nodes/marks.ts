@@ -146,13 +146,17 @@ function close(node: Node, { isCordoned, cordonedBy }: Marks, { run, journal }: 
   const { unmarked = [], isBack } = journal?.progress ?? {};
   if (cordonedBy === run || (unmarked.includes(node.metadata?.name ?? '') && !isBack)) return {};
   if (isRequired(node, journal))
-    return isCordoned && !isOurCordon(node) ? NO_LABEL : { ...closed, ...NO_LABEL };
+    return isCordoned && !managesCordon(node) ? NO_LABEL : { ...closed, ...NO_LABEL };
   return isCordoned || (journal && isProtected(node, journal)) ? {} : closed;
 }
 
-/** Lifts the run's cordon. While the run goes on, it must remember that a person has done so first. */
+/**
+ * Lifts the run's cordon, except from a node that was named for a drain. While the run goes on, it must remember
+ * that a person has done so first.
+ */
 function open(node: Node, marks: Marks, facts: Facts): Partial<Marks> {
-  if (marks.cordonedBy !== facts.run || (facts.journal && isOverruled(marks))) return {};
+  if (marks.cordonedBy !== facts.run || isRequired(node, facts.journal)) return {};
+  if (facts.journal && isOverruled(marks)) return {};
   return { ...detach(node, marks, facts), ...(managesCordon(node) && { isCordoned: false }) };
 }
 

@@ -68,25 +68,31 @@ export async function removeNodes(context: Context, names: readonly string[]): P
       removable === false ? [[name, `it must be kept (${removableReason})`] as const] : [],
     ),
   ]);
-  const isDeleted = (name: string) =>
-    emptied !== 'none' && emptied !== 'cluster-autoscaler' && !retained.has(name);
+  const mayDelete = async (name: string): Promise<boolean> =>
+    emptied !== 'none' && emptied !== 'cluster-autoscaler' && !(await isOverBudget(context, name));
   // A new cordon would restart Cluster Autoscaler's wait for a node that it has already found unneeded.
   const close = async (node: Node): Promise<string | undefined> =>
     emptied === 'cluster-autoscaler' && isUnneeded(node) && !required.includes(node.metadata?.name ?? '')
       ? undefined
       : cordonAndRecheck(context, node.metadata?.name ?? '', retained.has(node.metadata?.name ?? ''));
+  const wantedFor = (node: Node, pods: readonly Pod[]): string | undefined => {
+    const { name = '' } = node.metadata ?? {};
+    const why = retained.get(name) ?? poolMinimumReason(node, remaining, pools);
+    if (why !== undefined || required.includes(name)) return why;
+    return noted(removal.needed, name, pendingPodsReason(starved, node, pods, surroundingsIn(collected)));
+  };
   for (const node of names.flatMap((name) => nodeNamed(remaining, name) ?? [])) {
     lease.assert();
     const { name = '' } = node.metadata ?? {};
     const pods = podsByNode.get(name) ?? [];
-    const isLeftCordoned = !isDeleted(name) || (await isOverBudget(context, name, pods));
     const need = (reason: string | undefined) => noted(removal.needed, name, reason);
+    const occupied = need(occupiedReason(journal, pods));
+    const wanted = occupied ?? wantedFor(node, pods);
+    const isLeftCordoned = wanted !== undefined || !(await mayDelete(name));
     const why =
-      need(occupiedReason(journal, pods)) ??
       // A node drained for maintenance stays cordoned, even if it can never be removed.
-      (required.includes(name) ? undefined : retained.get(name)) ??
-      poolMinimumReason(node, remaining, pools) ??
-      need(pendingPodsReason(starved, node, pods, surroundingsIn(collected)) ?? (await close(node))) ??
+      (required.includes(name) ? occupied : wanted) ??
+      need(await close(node)) ??
       (isLeftCordoned ? undefined : await remove(context, node, emptied));
     if (why !== undefined) removal.kept.set(name, why);
     else {
@@ -104,9 +110,9 @@ function noted(nodes: Set<string>, name: string, reason: string | undefined): st
 }
 
 /** Deleting a Node bypasses Karpenter's budgets, so the agent waits for them itself. */
-async function isOverBudget(context: Context, name: string, pods: readonly Pod[]): Promise<boolean> {
+async function isOverBudget(context: Context, name: string): Promise<boolean> {
   const { idle = [], byAgent } = approvalOf(context.journal.runSpec);
-  if (!byAgent || occupiedReason(context.journal, pods) !== undefined) return false;
+  if (!byAgent) return false;
   const excess = await awaitBudgets(context, [name], idle.includes(name) ? 'Empty' : 'Underutilized');
   if (excess) context.say(`${name} is not deleted yet: ${excess.why}`);
   return excess !== undefined;

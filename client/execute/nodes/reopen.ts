@@ -42,7 +42,9 @@ export async function reopenNeededNodes(
     .filter(managesCordon)
     .filter(
       ({ metadata }) =>
-        metadata?.annotations?.[CORDONED] === run && !isHeld(approval, metadata.name ?? '', kube.now),
+        metadata?.annotations?.[CORDONED] === run &&
+        !approval.required?.includes(metadata.name ?? '') &&
+        !isHeld(approval, metadata.name ?? '', kube.now),
     );
   if (cordoned.length === 0) return;
   const pods = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);

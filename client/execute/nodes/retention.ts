@@ -97,11 +97,12 @@ export async function currentMinimums(
 }
 
 /** The nodes to empty that Pending pods need now. Nodes that are not cordoned are filled first. */
-export function neededNodes(collected: Collected, { drain, at = 0 }: Approval): string[] {
+export function neededNodes(collected: Collected, { drain, required = [], at = 0 }: Approval): string[] {
   const starved = new Set(collected.all('Pod').filter((pod) => isStarved(pod, at)));
   if (starved.size === 0) return [];
   const pods = Map.groupBy(collected.all('Pod'), ({ spec }) => spec?.nodeName);
   return drain
+    .filter((name) => !required.includes(name))
     .flatMap((name) => nodeNamed(collected.all('Node'), name) ?? [])
     .sort((a, b) => Number(a.spec?.unschedulable ?? false) - Number(b.spec?.unschedulable ?? false))
     .filter((node) =>

@@ -30,6 +30,8 @@ export interface Approval {
   readonly drain: readonly string[];
   /** Nodes to empty whatever that costs. */
   readonly required?: readonly string[] | undefined;
+  /** Whether emptying those is all that the run does. It then states no saving. */
+  readonly isEvacuation?: boolean;
   /** Nodes that the plan found empty and lists for removal. */
   readonly idle?: readonly string[];
   /** Nodes that receive pods. No other empty node may be used. */
@@ -137,7 +139,9 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
   const removable = new Set(nodesToRemove(plan)).difference(
     new Set([...spare, ...open.map(({ name }) => name)]),
   );
-  const drain = implied.drain.filter((name) => removable.has(name) || required?.nodes.includes(name));
+  const emptied = implied.drain.filter((name) => removable.has(name) || required?.nodes.includes(name));
+  // A named node counts even if it is empty already, or if the plan cannot empty it yet.
+  const drain = [...new Set([...emptied, ...(required?.nodes ?? [])])];
   return {
     ...implied,
     drain,
@@ -155,7 +159,26 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
     ...runRoomOf(plan, snapshot),
     // A plan that excludes workloads does not approve moves in other namespaces.
     namespaces: exclude.workloads.length > 0 ? implied.namespaces : undefined,
-    saving: savingOf(plan, drain, [...snapshot.nodes, ...open]),
+    ...(plan.options.evacuate
+      ? evacuation(plan, implied, drain, extraMoves)
+      : { saving: savingOf(plan, emptied, [...snapshot.nodes, ...open]) }),
+  };
+}
+
+/** An evacuation may use every other node, and later moves the pods that a Job or a rollout holds now. */
+function evacuation(
+  { options, unmet = [] }: Plan,
+  implied: Approval,
+  drain: readonly string[],
+  extraMoves?: number,
+): Partial<Approval> {
+  const held = unmet.reduce((sum, { rule, excess }) => (rule === 'drain' ? sum + Number(excess) : sum), 0);
+  return {
+    isEvacuation: true,
+    targets: [...new Set([...implied.targets, ...(options.keep?.nodes ?? [])]).difference(new Set(drain))],
+    maxMoves: implied.maxMoves + (extraMoves === undefined ? held : 0),
+    // Excluded workloads stay in any case.
+    namespaces: undefined,
   };
 }
 

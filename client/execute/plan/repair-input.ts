@@ -1,6 +1,7 @@
 /** Builds the input of a plan repair from the journal and the current cluster. */
 
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
+import { TEMPORARY_PINS } from '../../../src/kubernetes/pins/reasons.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
 import { forbiddenRestarts, isReplicatedOnly, staysAsPrimary } from '../../../src/model/options/restarts.ts';
 import type { Options } from '../../../src/model/options.ts';
@@ -49,9 +50,6 @@ export interface RepairInput {
 
 const RESTARTED = 'this run has already restarted it';
 
-/** Pin reasons that end without intervention. */
-const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not-ready']);
-
 /** @param undone batches that were undone, each of which uses up a slot */
 export function repairInputOf(
   state: ClusterState,
@@ -93,11 +91,11 @@ export function repairInputOf(
       : pinReason(workload, replica);
   });
   const isSettling =
-    state.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
+    state.immovable.some(({ reason }) => TEMPORARY_PINS.has(reason)) ||
     state.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined);
   // A disruption budget that unready pods have used up recovers when they do.
   const isTemporaryReason = (reason: string) =>
-    TEMPORARY.has(reason) || (reason === 'disruption-budget' && isSettling);
+    TEMPORARY_PINS.has(reason) || (reason === 'disruption-budget' && isSettling);
   const pinned = new Map<string, Blocker>();
   const blockers = nodeBlockers(state, approval, drain);
   for (const node of drain.filter((name) => unmarked.includes(name)))

@@ -54,7 +54,7 @@ export async function repair(input: RepairInput): Promise<Repaired> {
   const notEmptied = (node: string): Blocker => ({
     why: reserved?.has(node)
       ? "the plan's reserve needs it now"
-      : `found no way to empty it at a saving within the ${left} left`,
+      : `found no way to empty it${input.approval.required?.includes(node) ? '' : ' at a saving'} within the ${left} left`,
     isTemporary: isSettling,
   });
   const skipped = new Map(
@@ -183,8 +183,8 @@ async function solved(input: RepairInput, goal: Options): Promise<readonly RunSl
   for (const relaxed of isHalfway ? [{ keepSpread: false }, {}] : [{}]) {
     const { slots } = await embedded.plan({
       snapshot,
-      // The rule binds only a plan that states it.
-      options: { keepMajority: false, ...options, ...limits, budgets, ...relaxed, ...goal },
+      // These defaults bind only a plan that states them.
+      options: { keepMajority: false, reserve: 'none', ...options, ...limits, budgets, ...relaxed, ...goal },
     });
     if (isValid(input, slots)) return slots;
   }

@@ -17,7 +17,7 @@ type Context = Pick<RepairInput, 'snapshot' | 'options' | 'approval'>;
 export function keepsReserve({ snapshot, options, approval }: Context, slots: readonly RunSlot[]): boolean {
   if (!approval.reserve || slots.length === 0) return true;
   const { parts, spare } = approval.reserve;
-  const usable = new Set([...approval.drain, ...spare]);
+  const usable = new Set([...approval.drain, ...spare]).difference(new Set(approval.required));
   const nodes = snapshot.nodes.map((node) =>
     usable.has(node.name) ? { ...node, unschedulable: false } : node,
   );
@@ -37,13 +37,17 @@ export function keepsReserve({ snapshot, options, approval }: Context, slots: re
 
 /**
  * Drops the moves off the last nodes to be emptied, until the reserve holds. The result may break other rules.
+ * A node that was named for a drain is emptied whatever that costs.
  */
 export function withinReserve(context: Context, slots: readonly RunSlot[]): readonly RunSlot[] {
-  const sources = [...new Set(movesOf(slots).map(({ from }) => from))];
+  const sources = [
+    ...new Set(movesOf(slots).map(({ from }) => from)).difference(new Set(context.approval.required)),
+  ];
   let rest = slots;
   for (let count = 1; !keepsReserve(context, rest); count *= 2) {
     const staying = new Set(sources.slice(-count));
-    rest = count < sources.length ? withoutPods(slots, ({ from }) => staying.has(from)) : [];
+    rest = withoutPods(slots, ({ from }) => staying.has(from));
+    if (count >= sources.length) break;
   }
   return rest;
 }

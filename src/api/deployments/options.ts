@@ -17,7 +17,7 @@ import {
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
-import { readBody, readInput } from '../http/body.ts';
+import { readBody, readInput, validate } from '../http/body.ts';
 import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
@@ -85,12 +85,19 @@ export async function saveOptions(
   options: StoredOptions,
 ): Promise<[Statement, ...Statement[]]> {
   const store = storeOf(context);
+  validate(options, () => storable(options));
   const json = JSON.stringify(options);
   const key = await sha256(json);
   return [
     ...setOptions(store, deployment.id, { key, json }),
     audit(store, auditEntry(context, service, 'putOptions', deployment.name)),
   ];
+}
+
+/** Every later plan would repeat a stored evacuation, and none would save anything. */
+function storable({ evacuate }: StoredOptions): object | InputErrors {
+  const message = 'evacuate is for a single plan, so a deployment does not store it';
+  return evacuate ? { errors: [{ code: 'contradiction', pointer: '/evacuate', message }], total: 1 } : {};
 }
 
 /** Validates options against a valid snapshot. Names that the snapshot lacks are errors. */

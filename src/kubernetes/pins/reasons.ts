@@ -183,6 +183,9 @@ const REASONS = {
 export type ReasonCode = keyof typeof REASONS;
 export const REASON_CODES = Object.keys(REASONS).sort(byName) as ReasonCode[];
 
+/** Pin reasons that end without intervention. */
+export const TEMPORARY_PINS: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not-ready']);
+
 export function aboutReason(code: ReasonCode): string {
   return REASONS[code].about;
 }

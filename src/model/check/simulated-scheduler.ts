@@ -114,6 +114,21 @@ export class SimulatedScheduler {
     });
   }
 
+  /**
+   * Binds pods in the order of `pending`, each to the first of its own candidates that takes it.
+   * @param candidatesOf called after the earlier pods have been yielded
+   */
+  *place<One extends NewPod>(
+    pods: readonly One[],
+    candidatesOf: (pod: One, targets: readonly number[]) => Iterable<number>,
+  ): Generator<{ pod: One; node: number | undefined }> {
+    const attempt: Attempt = { lost: undefined, bound: [], added: new Map() };
+    for (const pod of pods.toSorted((a, b) => this.#rankOf(b.workload) - this.#rankOf(a.workload))) {
+      const isBound = this.#bind(attempt, pod, candidatesOf(pod, this.#targets));
+      yield { pod, node: isBound ? attempt.bound.at(-1)?.node : undefined };
+    }
+  }
+
   #attempt(
     lost: number | undefined,
     pods: readonly NewPod[],

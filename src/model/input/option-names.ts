@@ -6,7 +6,7 @@ import { isWhole, keyOf, nodesOf, text, workloadsOf } from './readable.ts';
 
 /** Reports names in the options that the snapshot lacks. They would select nothing, so they are probably typos. */
 export function unknownNames(
-  { include, exclude, keep, drain, reserve }: Options,
+  { include, exclude, keep, drain, evacuate, reserve }: Options,
   errors: ErrorList,
   snapshot: unknown,
 ): void {
@@ -21,6 +21,7 @@ export function unknownNames(
     check(['exclude', 'nodes'], exclude?.nodes);
     check(['keep', 'nodes'], keep?.nodes);
     check(['drain', 'nodes'], drain?.nodes);
+    check(['evacuate', 'nodes'], evacuate?.nodes);
     if (reserve !== 'none') check(['reserve', 'nodes'], reserve?.nodes);
   }
   const workloads = workloadsOf(snapshot);

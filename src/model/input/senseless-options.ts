@@ -62,6 +62,29 @@ export function contradictions(options: Options, errors: ErrorList, snapshot: un
   }
 }
 
+/** An evacuation must select a node, and asks no other question. An empty selector would select every node. */
+export function impossibleEvacuation(options: Options, errors: ErrorList, snapshot: unknown): void {
+  const { evacuate, drain, makeRoom, minimumSaving, target, include, exclude } = options;
+  const nodes = nodesOf(snapshot);
+  if (evacuate === undefined || !isWhole(snapshot, 'nodes', nodes)) return;
+  const { nodes: named = [], selector } = evacuate;
+  const selected = nodes.flatMap(
+    (node) => (selector && isInPool(selector, { labels: labelsOf(node) }) && text(node, 'name')) || [],
+  );
+  if (selector ? Object.keys(selector).length === 0 : named.length === 0)
+    errors.add(['evacuate'], 'required', () => 'name a node or a label');
+  else if (selector && selected.length === 0)
+    errors.add(['evacuate', 'selector'], 'unknown-node', () => 'no node matches these labels');
+  const all = new Set([...named, ...selected]);
+  const takingPart = new Set(include?.nodes ?? all).difference(new Set(exclude?.nodes));
+  for (const name of all.difference(takingPart))
+    errors.add(['evacuate'], 'contradiction', () => `${show(name)} is excluded, so it cannot be evacuated`);
+  // A plan echoes the evacuated nodes in `drain`.
+  const rivals = { drain: drain?.nodes.some((name) => !all.has(name)), makeRoom, minimumSaving, target };
+  for (const [option] of Object.entries(rivals).filter(([, isSet]) => isSet))
+    errors.add([option], 'contradiction', () => 'cannot be combined with "evacuate"');
+}
+
 /** `pods` is a valid resource even if no node limits it. */
 const ALWAYS_KNOWN = 'pods';
 

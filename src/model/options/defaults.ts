@@ -1,9 +1,17 @@
+import { tryDrain } from '../check/drain-trial.ts';
 import type { Options } from '../options.ts';
 import { occupiedNodes } from '../replicas/placement.ts';
 import { replicatedGroups } from '../replicas/replicated-groups.ts';
 import { type Node, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+import { billedNodes, evacuatedNodes } from './node-choice.ts';
 import { isInPool, type Pool } from './pools.ts';
 import { ResolvedOptionsEcho } from './resolved.ts';
+
+const YIELDING = [
+  { rule: 'reserve', option: 'reserve', off: 'none' },
+  { rule: 'keep-majority', option: 'keepMajority', off: false },
+  { rule: 'replica-load', option: 'keepLoad', off: false },
+] as const;
 
 /**
  * Adds the snapshot's `defaults` to valid options. Adding them twice changes nothing. The options that a plan
@@ -11,7 +19,35 @@ import { ResolvedOptionsEcho } from './resolved.ts';
  */
 export function withDefaults(snapshot: Snapshot, given: Options): Options {
   if (ResolvedOptionsEcho.safeParse(given).success) return given;
-  const { defaults, workloads } = snapshot;
+  const options = withAllDefaults(snapshot, given);
+  return given.drain?.nodes.length && !given.evacuate ? yieldingToDrain(snapshot, given, options) : options;
+}
+
+/**
+ * Lifts the default rules that would block a drain. Only the named nodes may cost these safeguards, so all others
+ * are then kept.
+ */
+function yieldingToDrain(snapshot: Snapshot, given: Options, options: Options): Options {
+  const byDefault = YIELDING.filter(({ option }) => given[option] === undefined && options[option]);
+  if (byDefault.length === 0) return options;
+  const { unplaced, violations } = tryDrain(snapshot, options);
+  const broken = new Set([
+    ...violations.map(({ rule }) => rule),
+    ...(unplaced.length > 0 ? ['reserve'] : []),
+  ]);
+  const lifted = byDefault.filter(({ rule }) => broken.has(rule));
+  if (lifted.length === 0) return options;
+  const others = new Set(billedNodes(snapshot)).difference(new Set(given.drain?.nodes));
+  return {
+    ...options,
+    ...Object.fromEntries(lifted.map(({ option, off }) => [option, off])),
+    keep: { nodes: [...new Set(options.keep?.nodes).union(others)] },
+  };
+}
+
+function withAllDefaults(snapshot: Snapshot, given: Options): Options {
+  const { workloads } = snapshot;
+  const defaults = defaultsFor(snapshot, given);
   const isRouted = !given.target && workloads.some(({ routing }) => routing);
   const hasMajorities = !given.target && given.keepSpread !== false && replicatedGroups(snapshot).length > 0;
   const options = {
@@ -26,7 +62,7 @@ export function withDefaults(snapshot: Snapshot, given: Options): Options {
   // These are also excluded: filling one would let the plan remove another node in its place.
   const untouched = new Set([...idleNodesNeeded(snapshot, pools), ...protectedNodes])
     .intersection(new Set(snapshot.nodes.map(({ name }) => name)))
-    .difference(new Set(drain?.nodes));
+    .difference(new Set([...(drain?.nodes ?? []), ...evacuatedNodes(snapshot, given.evacuate)]));
   const unmovable = new Set(unsupported.map(({ workload }) => refKey(workload))).intersection(
     new Set(snapshot.workloads.map(workloadKey)),
   );
@@ -51,10 +87,17 @@ export function withDefaults(snapshot: Snapshot, given: Options): Options {
   };
 }
 
-/** A reserve could forbid the moves that `drain`, `repair`, `makeRoom` and `target` ask for, so with these it must be chosen. */
+/** An evacuation removes no node, so it needs none of the defaults that limit removals. */
+function defaultsFor({ defaults }: Snapshot, { evacuate }: Options): Snapshot['defaults'] {
+  return defaults && evacuate
+    ? { ...defaults, pools: [], gpuHeadroom: undefined, keepRoom: undefined }
+    : defaults;
+}
+
+/** A reserve could forbid the moves that `evacuate`, `repair`, `makeRoom` and `target` ask for, so with these it must be chosen. */
 function defaultReserve({ defaults, nodes }: Snapshot, options: Options): Pick<Options, 'reserve'> {
   const reserve = defaults?.reserve;
-  if (!reserve || options.reserve || options.drain || options.repair || options.makeRoom || options.target)
+  if (!reserve || options.reserve || options.evacuate || options.repair || options.makeRoom || options.target)
     return {};
   const known = new Set(nodes.map(({ name }) => name));
   return {

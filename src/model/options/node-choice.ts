@@ -3,6 +3,7 @@ import { LIMITS } from '../limits.ts';
 import { byName } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { NodeName } from '../values/names.ts';
+import { isInPool, Pool, Pools } from './pools.ts';
 
 const nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes });
 
@@ -18,6 +19,42 @@ export const Drain = z.strictObject({ nodes }).meta({
   description:
     'Nodes to empty regardless of cost, such as for maintenance. No replica moves to them. Nodes that cannot be emptied are listed in `unmet`.',
 });
+
+export const Evacuate = z
+  .strictObject({
+    nodes: nodes.optional(),
+    selector: Pool.shape.selector.optional().describe('Also the nodes that have all of these labels.'),
+  })
+  .meta({
+    id: 'Evacuate',
+    description:
+      'Nodes to empty with the fewest moves. Unlike with `drain`, no node is removed or repacked. Nodes that cannot be emptied are listed in `unmet`.',
+  });
+export type Evacuate = z.infer<typeof Evacuate>;
+
+export function evacuatedNodes(
+  { nodes: all }: Snapshot,
+  { nodes: named = [], selector }: Evacuate = {},
+): string[] {
+  return [...named, ...all.flatMap((node) => (selector && isInPool(selector, node) ? node.name : []))];
+}
+
+/** The options' selectors of nodes, whose labels a conversion must keep. The options may still be invalid. */
+export function nodeSelectorsOf({
+  pools,
+  evacuate,
+}: {
+  pools?: unknown;
+  evacuate?: unknown;
+} = {}): Pick<Pool, 'selector'>[] {
+  const selector = Evacuate.safeParse(evacuate).data?.selector;
+  return [...(Pools.safeParse(pools).data ?? []), ...(selector ? [{ selector }] : [])];
+}
+
+/** The nodes that exist even when they are empty. */
+export function billedNodes({ nodes: all }: Snapshot): string[] {
+  return all.flatMap(({ name, billedWhenEmpty }) => (billedWhenEmpty === false ? [] : name));
+}
 
 export const ResolvedNodes = z
   .strictObject({ nodes: z.array(z.string()).meta({ maxItems: LIMITS.nodes }) })

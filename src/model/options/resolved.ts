@@ -47,6 +47,7 @@ export const ResolvedOptionsEcho = z
     budgets: ResolvedBudgets.optional(),
     keep: ResolvedNodes.optional(),
     drain: ResolvedNodes.optional(),
+    evacuate: ResolvedNodes.optional(),
     repair: Repair.optional(),
     makeRoom: MakeRoom.optional(),
     keepRoom: KeepRoom.optional(),

@@ -7,6 +7,7 @@ import { counted } from '../../model/values/counted.ts';
 import { RIGHT_SIZED } from '../right-sizing/resized.ts';
 import { WHAT_IF } from '../what-if.ts';
 import { policyAim } from './calls.ts';
+import { drainHeadline, undrainedNodes } from './drain.ts';
 import type { Next, Report } from './format.ts';
 import { roomHeadline } from './room.ts';
 import { type Reader, settingNames } from './setting-names.ts';
@@ -60,7 +61,7 @@ const PATCH: Next = {
 };
 
 export function headlineOf(figures: Figures): string {
-  return roomHeadline(figures) ?? savingHeadline(figures);
+  return roomHeadline(figures) ?? drainHeadline(figures) ?? savingHeadline(figures);
 }
 
 function savingHeadline(figures: Figures): string {
@@ -248,7 +249,10 @@ function nextForMoves(
       command: 'restow plan',
     };
   if (codes.has(RIGHT_SIZED)) return PATCH;
-  const isEmpty = plan.slots.length === 0 && nodesToRemove(plan).length === 0;
+  // An empty node that is evacuated still needs its cordon.
+  const isEmpty = plan.options.evacuate
+    ? undrainedNodes(plan).length > 0
+    : plan.slots.length === 0 && nodesToRemove(plan).length === 0;
   if (isEmpty || plan.violations?.length) {
     const step = steps.slice(1).find(({ status }) => status === 'saves');
     if (!step)
@@ -276,7 +280,11 @@ function nextForMoves(
 function nextToApply({ plan, steps }: Pick<Report, 'plan' | 'steps'>, { nodes }: Snapshot): Next {
   const names = new Set(nodesToRemove(plan));
   const removed = nodes.filter(({ name }) => names.has(name));
-  if (plan.slots.length === 0 && removed.every(({ unschedulable }) => unschedulable))
+  if (
+    plan.slots.length === 0 &&
+    !plan.options.evacuate &&
+    removed.every(({ unschedulable }) => unschedulable)
+  )
     return {
       action: 'remove-nodes',
       message:

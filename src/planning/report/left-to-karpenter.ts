@@ -1,6 +1,7 @@
 /** What it would cost to turn off Karpenter's consolidation, which evicts pods that Restow leaves in place. */
 
 import { NODE_POOL } from '../../kubernetes/groups/node-pool.ts';
+import { TEMPORARY_PINS } from '../../kubernetes/pins/reasons.ts';
 import { minBigint } from '../../model/decimal.ts';
 import { forbiddenRestarts, staysAsPrimary } from '../../model/options/restarts.ts';
 import { resourceUnits } from '../../model/quantity.ts';
@@ -21,8 +22,6 @@ const STOPS_KARPENTER = [
   'disruption-budget',
   'two-disruption-budgets',
 ];
-/** Pin reasons that end by themselves. */
-const PASSING = ['job', 'rollout-under-way', 'not-ready'];
 
 /** A warning if Karpenter can drain nodes that no plan under these options can empty. */
 export function leftToKarpenter({ snapshot, options }: PlanRequest): ReportWarning[] {
@@ -42,7 +41,7 @@ export function leftToKarpenter({ snapshot, options }: PlanRequest): ReportWarni
           ? mayNotRestart(workload) ||
             staysAsPrimary(workload, variant, options) ||
             unsupported.has(workloadKey(workload))
-          : !PASSING.includes(pinCodesOf(reason)[0]),
+          : !TEMPORARY_PINS.has(pinCodesOf(reason)[0]),
       })),
     ),
     ({ node }) => node,

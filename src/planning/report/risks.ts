@@ -17,6 +17,7 @@ import {
 } from '../unprotected.ts';
 import { WHAT_IF } from '../what-if.ts';
 import { tightPacking } from './advice.ts';
+import { drainObstacles } from './drain.ts';
 import type { Effects, GroupChange, Report, ReportWarning, Risk, StepId } from './format.ts';
 import { failingText } from './resilience.ts';
 import { STEPS, wipingMoves } from './step-rules.ts';
@@ -42,7 +43,6 @@ const OF_MOVES = new Set([
 ]);
 /** The plan causes these. Their warnings add the figures and the remedy. */
 const SETBACKS = new Map<string, (names: string) => string>([
-  ['gathered-majority', (names) => `Losing one node or zone can then stop ${names}, for lack of a majority.`],
   ['failover', (names) => `A failover may happen in ${names}.`],
   ['memory-limits', () => "Memory limits far exceed a node's memory, so pods may be evicted."],
   ['spread-lost', (names) => `The plan gives up a preferred spread or affinity of ${names}.`],
@@ -50,6 +50,7 @@ const SETBACKS = new Map<string, (names: string) => string>([
 ]);
 /** What the plan does to the application, the worst first, and a strategy's shortfall. */
 const OF_PLAN = [
+  'gathered-majority',
   'overloaded-replica',
   'node-local',
   'slower-calls',
@@ -169,6 +170,7 @@ export function risksOf(
       'plan',
       (plan.violations ?? []).map(({ message }) => ['broken-rule', message]),
     ),
+    ...from('plan', ofDrain(solved)),
     ...from('input', [
       [
         'partial-dump',
@@ -195,7 +197,9 @@ export function risksOf(
       ],
       ...lessRoom(resilience, false),
       ['tight-packing', isTight && tightPacking()],
-      ...[...(plan.unmet ?? []), ...(plan.unreached ?? [])].map(({ message }): Entry => ['unmet', message]),
+      ...[...(plan.unmet ?? []).filter(({ rule }) => rule !== 'drain'), ...(plan.unreached ?? [])].map(
+        ({ message }): Entry => ['unmet', message],
+      ),
       ...Array.from(SETBACKS, ([code, worded]): Entry => {
         const names = warnings.flatMap((one) => (one.code === code ? (one.workloads ?? one.subject) : []));
         return concerning(code, names, worded);
@@ -216,6 +220,10 @@ export function risksOf(
       ...(wipesUnpinned(solved) ? [] : [wiping(solved, ', as in a rollout')]),
     ]),
   ];
+}
+
+function ofDrain(solved: Solved): Entry[] {
+  return drainObstacles(solved).map(({ cause, subjects, message }) => ['unmet', message, subjects, cause]);
 }
 
 /** @param isAutoscaled selects the events that only wait for an autoscaler, or else the others */

@@ -3,6 +3,7 @@
 import type { z } from 'zod';
 import { ReadError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
+import type { Evacuate } from '../../model/options/node-choice.ts';
 import type { Pool } from '../../model/options/pools.ts';
 import { FURTHER_STEP_IDS } from '../../model/options/steps.ts';
 import { LATENCY_MODES, Options, STRATEGY_CHOICES } from '../../model/options.ts';
@@ -88,7 +89,15 @@ const NAMED_FLAGS = {
   'allow-majority': toggle('keepMajority', false, "allow a database's majority on one node or in one zone"),
   pack: toggle('keepSpread', false, 'allow all replicas of a workload on one node'),
   'saving-curve': toggle('savingCurve', true, 'show what parts of the plan save'),
-  drain: option('drain.nodes', 'A,B', 'empty these nodes regardless of cost'),
+  drain: option('drain.nodes', 'A,B', 'empty these nodes regardless of cost, and repack the others'),
+  evacuate: {
+    ...option(
+      'evacuate',
+      'A,B',
+      'only empty these nodes, or those with the labels KEY=VALUE,…; exit 1 if that fails',
+    ),
+    read: evacuationOf,
+  },
   repair: toggle('repair', true, 'move pods off unsuitable or overfull nodes at any cost'),
   'make-room': toggle(
     'makeRoom',
@@ -224,6 +233,16 @@ function valueOf({ sets, read }: OptionFlag, given: unknown): unknown {
     field ? (required(schema) as z.core.$ZodObject)._zod.def.shape[field] : schema,
     given as string,
   );
+}
+
+function evacuationOf(text: string): Evacuate {
+  const parts = text.split(',').map((part) => part.trim());
+  if (!/[=!(]/.test(text)) return { nodes: parts };
+  const pairs = parts.map((part) => /^([^=!\s]+)==?([^=]*)$/.exec(part)?.slice(1) ?? []);
+  const selector = Object.fromEntries(pairs);
+  if (pairs.some(({ length }) => length === 0) || Object.keys(selector).length < pairs.length)
+    throw new UnexpectedText('node names, or labels such as pool=blue,zone=a');
+  return { selector };
 }
 
 function poolOf(text: string, index: number): Pool {

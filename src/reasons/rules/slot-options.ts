@@ -1,4 +1,6 @@
 /** Lifting the options about slots and nodes. */
+
+import { evacuatedNodes } from '../../model/options/node-choice.ts';
 import { resolveReserve } from '../../model/options/reserve.ts';
 import { DEFAULT_KEEP_SPREAD, resolveOptions } from '../../model/options.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
@@ -73,10 +75,13 @@ export const workloadPerSlot = budget(
 /** Lifting takes the node out of `drain`. */
 export const drain: LiftRule = {
   rule: 'drain',
-  subjects: ({ options }) => [...new Set(options.drain?.nodes ?? [])].sort(byName),
+  subjects: (request) => [...new Set(drainedNodes(request))].sort(byName),
   lift({ snapshot, options }, subjects) {
-    const nodes = (options.drain?.nodes ?? []).filter((name) => !subjects.has(name));
-    return { snapshot, options: { ...options, drain: { nodes } } };
+    const nodes = drainedNodes({ snapshot, options }).filter((name) => !subjects.has(name));
+    return {
+      snapshot,
+      options: { ...options, drain: { nodes }, ...(options.evacuate && { evacuate: { nodes } }) },
+    };
   },
   words: (_, node) => `${node} is being drained, so no replica can move to it`,
 };
@@ -140,3 +145,7 @@ export const keepMajority: LiftRule = {
   }),
   words: () => 'no node or zone may get half of a replicated group (keepMajority)',
 };
+
+function drainedNodes({ snapshot, options }: PlanRequest): string[] {
+  return [...(options.drain?.nodes ?? []), ...evacuatedNodes(snapshot, options.evacuate)];
+}

@@ -96,6 +96,7 @@ test.each([
   [{}, { exclude: {} }, '/policy/exclude: this is a planning setting: put it under "planning"'],
   [{ planning: { maxMove: 1 } }, {}, '/planning/maxMove: unknown field (did you mean maxMoves?) ['],
   [{ planning: { prices: 'prices.csv' } }, {}, '/planning/prices: put it beside "planning", as pricesFile'],
+  [{ planning: { evacuate: 'pool=old' } }, {}, 'planning.evacuate is for a single plan'],
   [{ planning: { drain: { nodes: ['a'] } } }, {}, 'planning.drain is for a single plan'],
   [{ mode: 'automatic', planning: { spot: true } }, {}, 'catalog needs open: karpenter'],
 ])('%j with the policy %j says what to change', (config, policy, message) => {

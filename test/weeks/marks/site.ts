@@ -8,7 +8,6 @@ import type { Command } from '../../../client/commands/command.ts';
 import { plan } from '../../../client/commands/plan.ts';
 import { reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
 import { random } from '../../generate/random.ts';
-import { controller, pod } from '../../kubernetes/objects.ts';
 import { clock, SimulatedAgent, settle, WORK_LIMIT } from '../agent.ts';
 import { appOf, isUp, MINUTE, nameOf } from '../cluster.ts';
 import { app } from '../ordinary/apps.ts';
@@ -199,12 +198,15 @@ export class Site {
 
   /** @returns a function that ends the Job */
   startJob(name: string, node: string): () => void {
-    const metadata = {
-      ...controller('batch/v1', 'Job', name, name),
-      creationTimestamp: new Date().toISOString(),
+    const { cluster, store } = this;
+    cluster.apps.set(name, app(name, 1, 100, 64, { kind: 'Job' }));
+    cluster.reconcile();
+    const created = cluster.pods.find((each) => appOf(each) === name) ?? assert.fail('the Job has no pod');
+    const started = store.put({ ...created, spec: { ...created.spec, nodeName: node } });
+    return () => {
+      cluster.apps.delete(name);
+      store.remove(started);
     };
-    const started = this.store.put(pod(name, node, { metadata }));
-    return () => this.store.remove(started);
   }
 }
 

@@ -1,0 +1,169 @@
+/** What a report says about `drain` and `evacuate`: whether the nodes get empty, and what stands in the way. */
+import { aboutReason, REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
+import { type DrainTrial, tryDrain } from '../../model/check/drain-trial.ts';
+import { withoutPlaceholders } from '../../model/options/placeholders.ts';
+import {
+  forbiddenRestarts,
+  restartGroups,
+  restartsFor,
+  staysAsPrimary,
+} from '../../model/options/restarts.ts';
+import type { Plan } from '../../model/plan.ts';
+import { formatUnits, resourceUnits } from '../../model/quantity.ts';
+import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
+import { refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
+import type { Rule } from '../../model/violation.ts';
+import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
+import { pinCodesOf } from '../older-files.ts';
+import type { Solved } from '../solve-request.ts';
+import { downtimeText, plain, sentence, someOf } from './wording.ts';
+
+/** Something that keeps a named node in use. */
+export interface DrainObstacle {
+  /** A pin's code, a rule, `recreate`, `excluded`, `room` or `unknown`. */
+  readonly cause: string;
+  /** Pods as `namespace/name`, or the rule's subjects. */
+  readonly subjects: string[];
+  readonly message: string;
+}
+
+const LIFTING: Partial<Record<Rule, string>> = {
+  reserve: '--reserve none',
+  'keep-majority': '--allow-majority',
+  'keep-spread': '--pack',
+  'replica-load': '--allow-overload',
+};
+/** `apply` cannot move these pods, even if a plan does. */
+const BY_HAND: readonly string[] = ['job', 'owner-unknown'];
+
+export function undrainedNodes({ unmet = [] }: Pick<Plan, 'unmet'>): string[] {
+  return unmet.flatMap(({ rule, subject }) => (rule === 'drain' ? subject : []));
+}
+
+/** Undefined where the saving is the news. */
+export function drainHeadline({ plan }: { readonly plan: Plan }): string | undefined {
+  const { options, objective, downtime, unmet = [], violations = [] } = plan;
+  const named = (nodes: readonly string[]): string => someOf(nodes.map(plain), 40);
+  const left = unmet.reduce((sum, { rule, excess }) => (rule === 'drain' ? sum + Number(excess) : sum), 0);
+  if (violations.length > 0) return undefined;
+  if (left > 0) return `Cannot drain ${named(undrainedNodes(plan))}: ${counted(left, 'pods')} would stay`;
+  if (!options.evacuate) return undefined;
+  const how =
+    objective.moves === 0
+      ? 'empty already'
+      : `${counted(objective.moves, 'moves')}, ${downtimeText(downtime, options)}`;
+  return `Evacuate ${named(options.evacuate.nodes)}: ${how}`;
+}
+
+/** One entry for each cause: pods that may not move, a lack of room, and rules. */
+export function drainObstacles({ request, plan }: Solved): DrainObstacle[] {
+  const nodes = new Set(undrainedNodes(plan));
+  if (nodes.size === 0) return [];
+  const snapshot = withoutPlaceholders(request.snapshot, plan.options.ignorePriorityBelow);
+  const held = heldPods(snapshot, plan, nodes);
+  const ofPods = Array.from(
+    Map.groupBy(held, ({ why }) => why),
+    ([why, pods]) => {
+      const subjects = pods.map(({ pod }) => pod);
+      return { cause: pods[0].cause, subjects, message: `${someOf(subjects, 60)}: ${why}` };
+    },
+  );
+  const others = [...nodes.difference(new Set(held.map(({ node }) => node)))];
+  if (others.length === 0) return ofPods;
+  const { unplaced, violations } = tryDrain(snapshot, plan.options);
+  const ofRules = Array.from(
+    Map.groupBy(violations, ({ rule }) => rule),
+    ([cause, all]) => ({
+      cause,
+      subjects: all.map(({ subject }) => subject),
+      message: `${sentence(`the rule ${cause} blocks it: ${all[0].message}`)}${liftedBy(LIFTING[cause])}`,
+    }),
+  );
+  const found = [...lackOfRoom(snapshot, unplaced), ...ofRules];
+  const message = `No valid order of moves was found for ${someOf(others, 40)}. To see which rule blocks it, use --explain.`;
+  return [...ofPods, ...(found.length > 0 ? found : [{ cause: 'unknown', subjects: others, message }])];
+}
+
+function liftedBy(flags: string | false | undefined): string {
+  return flags ? ` To allow it, use ${flags}.` : '';
+}
+
+function heldPods(
+  snapshot: Snapshot,
+  { options }: Plan,
+  nodes: ReadonlySet<string>,
+): { pod: string; node: string; cause: string; why: string }[] {
+  const mayNotRestart = forbiddenRestarts(snapshot, options);
+  const replicated = restartGroups(snapshot);
+  const unready = new Set(snapshot.nodes.flatMap(({ name, ready }) => (ready === false ? name : [])));
+  const unsupported = new Map(
+    snapshot.defaults?.unsupported?.map(({ workload, reason }) => [refKey(workload), reason]),
+  );
+  const causesOf = (workload: Workload, replica: Replica): [cause: string, why: string][] => {
+    const key = workloadKey(workload);
+    if (unready.has(replica.node))
+      return [['node-not-ready', 'Its node is not Ready, so it cannot be stopped safely.']];
+    if (!replica.movable) return pinsOf(replica);
+    const causes = staysAsPrimary(workload, replica.variant, options) ? [pinText('primary')] : [];
+    if (mayNotRestart(workload)) causes.push(restartText(workload, replicated.has(key)));
+    if (options.exclude.workloads.includes(key))
+      causes.push(['excluded', sentence(unsupported.get(key) ?? 'the options exclude its workload')]);
+    return causes;
+  };
+  return snapshot.workloads.flatMap((workload) =>
+    replicasOf(workload)
+      .filter(({ node }) => nodes.has(node))
+      .flatMap((replica) =>
+        causesOf(workload, replica).map(([cause, why]) => ({
+          pod: `${workload.namespace ?? 'default'}/${replica.name}`,
+          node: replica.node,
+          cause,
+          why,
+        })),
+      ),
+  );
+}
+
+/** No flag is suggested while a second restart could cost the group its majority. */
+function restartText(workload: Workload, isReplicated: boolean): [string, string] {
+  if (replicasOf(workload).some((each) => pinCodesOf(each).includes('not-ready')))
+    return ['not-ready', 'It must restart to move, and another replica is not Ready.'];
+  const flags = isReplicated ? `--restarts ${restartsFor([workload])}` : '--allow-recreate';
+  return ['recreate', `It must restart to move.${liftedBy(flags)}`];
+}
+
+function pinsOf(replica: Replica): [string, string][] {
+  const codes = REASON_CODES.filter((code) => pinCodesOf(replica).includes(code));
+  // A Job's other pins end with it.
+  if (codes.includes('job')) return [pinText('job')];
+  return codes.length > 0
+    ? codes.map(pinText)
+    : [['pinned', sentence(replica.movableReason ?? 'the snapshot pins it')]];
+}
+
+function pinText(code: ReasonCode): [string, string] {
+  const isLiftable = POLICY_PINS.some((pin) => pin === code) && !BY_HAND.includes(code);
+  return [
+    code,
+    `${aboutReason(code)}${isLiftable ? liftedBy(`--unpin ${code}`) : ` ${sentence(remedyFor(code))}`}`,
+  ];
+}
+
+function lackOfRoom({ workloads }: Snapshot, unplaced: DrainTrial['unplaced']): DrainObstacle[] {
+  if (unplaced.length === 0) return [];
+  const requests = new Map(workloads.map((each) => [workloadKey(each), each.requests]));
+  const sums = new Map<string, bigint>();
+  for (const [resource, amount] of unplaced.flatMap(({ workload }) =>
+    Object.entries(requests.get(workload) ?? {}),
+  ))
+    sums.set(resource, (sums.get(resource) ?? 0n) + resourceUnits(resource, amount));
+  const amounts = Array.from(sums, ([resource, units]) =>
+    resource === 'memory'
+      ? `${Math.ceil(Number(units) / 2 ** 20)}Mi of memory`
+      : `${formatUnits(resource, units)} ${resource}`,
+  );
+  const subjects = unplaced.map(({ workload, replica }) => `${workload.split('/')[0]}/${replica}`);
+  const message = `No other node takes ${someOf(subjects, 40)}. Add matching nodes with room for ${[counted(unplaced.length, 'pods'), ...amounts].join(', ')}.`;
+  return [{ cause: 'room', subjects, message }];
+}
