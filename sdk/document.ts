@@ -9,9 +9,6 @@ export function sdkDocument(adapt: (schema: Schema) => void = () => undefined): 
   const document: Document = JSON.parse(readFileSync(OPENAPI_FILE, 'utf8'));
   for (const operation of operationsOf(document.paths))
     operation.parameters = [...(operation.parameters ?? []), ...(operation['x-parameters'] ?? [])];
-  // The SDKs send a dump as a form, and their types have always had a snapshot.
-  for (const name of ['PlanRequest', 'ScoreRequest'])
-    document.components.schemas[name].required = ['snapshot'];
   for (const schema of reachable(document)) {
     // Only Java needs a list or map to be wrapped.
     if (schema.allOf?.length === 1) Object.assign(schema, schema.allOf[0], { allOf: undefined });

@@ -2,7 +2,8 @@ import { type Document, operationsOf, reachable, receivedSchemas, resolve, type 
 
 /**
  * Relaxes the exact document until common SDK generators accept it with their defaults.
- * Every valid request and response stays valid. `npm run test:generators` runs the generators.
+ * Every valid response stays valid, and so does every request with a snapshot.
+ * `npm run test:generators` runs the generators.
  */
 export function portable(exact: object): Document {
   // In Go, a type NewKey collides with the constructor of Key.
@@ -14,7 +15,7 @@ export function portable(exact: object): Document {
   eventStreamsAsText(document);
   setAsideSettings(document);
   setAsideForms(document);
-  jobInputAsRequest(document);
+  keepRequestTypes(document);
   for (const schema of reachable(document)) {
     relaxScalarUnion(schema);
     relaxTuple(schema);
@@ -72,10 +73,11 @@ function setAsideForms({ paths, components: { schemas } }: Document): void {
   delete schemas['RequestForm'];
 }
 
-/** A job's input has the type of a request, so that a client can send it again. */
-function jobInputAsRequest({ paths, components }: Document): void {
+/** Typed programs rely on a request having a snapshot, and on a job's input being a request. */
+function keepRequestTypes({ paths, components }: Document): void {
+  for (const name of ['PlanRequest', 'ScoreRequest']) components.schemas[name].required = ['snapshot'];
   for (const body of Object.values(paths['/v1/jobs/{id}/input']['get'].responses['200'].content ?? {}))
-    body.schema = { $ref: '#/components/schemas/PlanRequest', required: ['snapshot'] };
+    body.schema = { $ref: '#/components/schemas/PlanRequest' };
   delete components.schemas['JobInput'];
 }
 
