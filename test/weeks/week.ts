@@ -53,9 +53,13 @@ export async function playWeek(
   );
   drawWeek(cluster, draws, days);
 
+  let isCrashDue = false;
+  const crash = (): void => {
+    isCrashDue = true;
+  };
   const say = (line: string) => {
     judge.counts.reopened += Number(line.startsWith('Uncordoned'));
-    if (line.startsWith('Slot') && draws.chance(0.1)) cluster.after(1000 * draws.int(0, 90), restart);
+    if (line.startsWith('Slot') && draws.chance(0.1)) cluster.after(1000 * draws.int(0, 90), crash);
     log(`${new Date().toISOString().slice(8, 19)} ${line}`);
   };
   const windows = hasWindows ? Object.keys(WINDOWS) : undefined;
@@ -75,7 +79,7 @@ export async function playWeek(
         });
     });
   for (let day = 0; day < days; day++)
-    cluster.after(day * DAY + (day && draws.int(0, 23) * HOUR) + MINUTE, restart);
+    cluster.after(day * DAY + (day && draws.int(0, 23) * HOUR) + MINUTE, crash);
 
   const edit = without && LEDGER_EDITS[without];
   let [seen, nextMinute, nextSaving] = [-1, MONDAY, MONDAY + HOUR / 2];
@@ -87,6 +91,12 @@ export async function playWeek(
       cluster.reconcile();
       judge.look();
     });
+    // A kill only drops timers and watches, so an agent that has just been woken would survive it.
+    if (isCrashDue) {
+      isCrashDue = false;
+      restart();
+      continue;
+    }
     if (clock.now >= nextMinute) {
       // The agent looks every three seconds. The model does so while it can matter.
       if (without !== 'pending') await reopenEmptied(store.kube, say);
