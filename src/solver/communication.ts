@@ -57,7 +57,7 @@ export class CommunicationCosts {
 
   /** Moves replicas of a workload between two locations. */
   shift(workload: number, from: number, to: number, count: number): void {
-    if (from === to) return;
+    if (from === to || this.#callsOf[workload].length === 0) return;
     this.total += count * this.difference(workload, from, to);
     this.#add(workload, from, -count);
     this.#add(workload, to, count);

@@ -37,6 +37,8 @@ export interface RoutedCalls {
   readonly calls: Uint8Array;
   /** The price for one caller in location g whose nearest callee is in h. */
   price(call: number, g: number, h: number): number;
+  /** Whether all traffic between locations has one price, and traffic within a location none. */
+  readonly isFlat?: boolean;
   /** Whether a caller in g prefers h to another location. This is a strict total order. */
   isNearer(g: number, h: number, other: number): boolean;
 }

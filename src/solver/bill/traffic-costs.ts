@@ -2,6 +2,7 @@ import type { Communication, RoutedCalls } from '../../model/problem/objective-t
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { CommunicationCosts, placedBy } from '../communication.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { FlatRateCosts } from './flat-rate-costs.ts';
 import { LocalCosts } from './local-costs.ts';
 
 /** Maintains all costs of calls in the objective as replicas move, in money units. */
@@ -10,17 +11,19 @@ export class TrafficCosts {
   readonly #pairs: CommunicationCosts;
   /** The billed part of `#pairs`, which may be the same object. */
   readonly #billed: CommunicationCosts | undefined;
-  readonly #routed: RoutedCosts | undefined;
+  readonly #routed: RoutedCosts | FlatRateCosts | undefined;
   readonly #localBill: LocalCosts | undefined;
   /** All costs that are not sums over pairs of replicas. */
-  readonly #others: readonly (RoutedCosts | LocalCosts)[];
+  readonly #others: readonly (RoutedCosts | FlatRateCosts | LocalCosts)[];
 
   constructor(problem: Problem, communication: Communication, schedule = EMPTY_SCHEDULE) {
     const { billed, delay, routed, callsOf } = communication;
     this.#problem = problem;
     this.#pairs = new CommunicationCosts(problem, communication, schedule);
     this.#billed = billed && (delay ? new CommunicationCosts(problem, billed, schedule) : this.#pairs);
-    this.#routed = routed && new RoutedCosts(problem, routed, callsOf, schedule);
+    this.#routed = routed?.isFlat
+      ? new FlatRateCosts(problem, routed, schedule)
+      : routed && new RoutedCosts(problem, routed, callsOf, schedule);
     this.#localBill = billed?.local && new LocalCosts(problem, billed.local, schedule);
     const localDelay = delay?.local && new LocalCosts(problem, delay.local, schedule);
     this.#others = [this.#routed, this.#localBill, localDelay].filter((costs) => costs !== undefined);
