@@ -20,7 +20,8 @@ const ROOM_RULES: readonly (Rule | undefined)[] = ['room', 'device-capacity', 'g
 const ROOM_SUITES = ['test/model/check/room.test.ts'];
 const UNIT_TESTS = 'test/model/check';
 function suitesFor(rule: Rule | undefined): string[] {
-  if (rule === undefined) return [UNIT_TESTS];
+  // The second replay knows no routing.
+  if (rule === undefined || rule === 'replica-load') return [UNIT_TESTS];
   if (ROOM_RULES.includes(rule)) return ROOM_SUITES;
   return rule === 'reserve' ? RESERVE_SUITES : [UNIT_TESTS, COMPARISON];
 }

@@ -14,7 +14,17 @@ const LEFT_OUT: Record<string, string[]> = {
   replica: ['name', 'movableReason', 'pins', 'device'],
   call: [],
   pool: ['listPricePerHour', 'licencePerHour', 'location', 'capacityType', 'taints'],
-  options: ['strategy', 'workLimit', 'include', 'exclude', 'ignorePriorityBelow', 'target', 'from', 'steps'],
+  options: [
+    'strategy',
+    'workLimit',
+    'gap',
+    'include',
+    'exclude',
+    'ignorePriorityBelow',
+    'target',
+    'from',
+    'steps',
+  ],
 };
 
 const requests = Array.from({ length: 1500 }, (_, seed) => allFeatures(seed, seed % 10 ? 'tiny' : 'larger'));

@@ -51,6 +51,8 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
     }));
   snapshot = { ...snapshot, nodes: snapshot.nodes.slice(0, own) };
   if (inner % 5 < 2) snapshot = withGroupLimit(snapshot, { openable }, inner);
+  const isRouted = inner % 7 === 1 && !snapshot.trafficPrices;
+  if (isRouted) snapshot = withLocalRouting(snapshot);
   const options: Options = {
     objective: draw.pick([
       { kind: 'lexicographic' },
@@ -59,6 +61,8 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
     ]),
     ...mixed,
     ...(restarts && drawnRestarts(inner)),
+    ...(isRouted && { keepLoad: inner % 4 > 0 }),
+    ...(inner % 11 === 2 && { keepLatency: true, latencyFloorMicroseconds: inner % 3000 }),
     ...(isEvictable && inner % 4 > 0 && { restarts: 'evictable' as const }),
     ...(openable.length > 0 && { openable }),
     ...(openable.length > 1 && inner % 2 === 0 && { typesPerGroup: 1 }),
@@ -126,6 +130,11 @@ function withPending(draw: Random, snapshot: Snapshot): Snapshot {
     return { name: `waiting-${p}`, replicas: {}, pending: count, ...size, ...gang, ...rules };
   });
   return { ...snapshot, workloads: [...snapshot.workloads, ...pending] };
+}
+
+function withLocalRouting(snapshot: Snapshot): Snapshot {
+  const routing = 'same-zone' as const;
+  return { ...snapshot, workloads: snapshot.workloads.map((workload) => ({ ...workload, routing })) };
 }
 
 function withGpus(draw: Random, { nodes, workloads, ...rest }: Snapshot): Snapshot {

@@ -9,7 +9,7 @@ export interface Claim {
 
 /** Fields that are unchecked, or part of the moves. */
 const SKIPPED =
-  /^(slots\/\*\/moves|(inherited|unmet)\/\*\/message|strategy|binding|warnings|work|snapshotDigest|questionDigest|solverVersion)/;
+  /^(slots\/\*\/moves|(inherited|unmet)\/\*\/message|strategy|binding|warnings|network|work|snapshotDigest|questionDigest|solverVersion)/;
 
 /** Every claim of a plan, one by one. */
 export function claimsOf(plan: PlanClaim): Claim[] {
