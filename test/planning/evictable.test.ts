@@ -97,15 +97,18 @@ test.each([
   expect(replicas.filter(({ movable }) => movable === false)).toHaveLength(Number(stays));
 });
 
-test("the primary's own budget does not hold its replicas", async () => {
-  const labels = { app: 'primary', role: 'primary' };
-  const own = budget('primary', { selector: { matchLabels: labels }, minAvailable: 1 });
-  const objects = [...database({ owner: OPERATOR, first: { labels } }), consent, own];
-  const { plan } = await advised(list(nodes, objects), EVICTABLE);
-  expect(plan.slots.flatMap(({ moves }) => moves.map(({ replica, to }) => `${replica} ${to}`))).toEqual([
-    'db-2 n1',
-  ]);
-});
+test.each<Settings>([{}, { unpin: ['primary'] }])(
+  "the primary's own budget does not hold its replicas: %j",
+  async (settings) => {
+    const labels = { app: 'primary', role: 'primary' };
+    const own = budget('primary', { selector: { matchLabels: labels }, minAvailable: 1 });
+    const objects = [...database({ owner: OPERATOR, first: { labels } }), consent, own];
+    const { plan } = await advised(list(nodes, objects), EVICTABLE, settings);
+    expect(plan.slots.flatMap(({ moves }) => moves.map(({ replica, to }) => `${replica} ${to}`))).toEqual([
+      'db-2 n1',
+    ]);
+  },
+);
 
 test('--unpin empty-dir with --allow-recreate needs no further permission', async () => {
   const options = { ...LOOSE, allowRecreate: true };

@@ -57,6 +57,11 @@ export function readBudgets(
   });
 }
 
+/** Whether a budget refuses the pod's eviction while no replacement runs. */
+export function forbidsRestart(budgets: readonly CoveringBudget[], pod: ClusterPod): boolean {
+  return budgets.some(({ rule, count, pods }) => disruptionsAllowed(rule, count) < 1 && pods.includes(pod));
+}
+
 /** The pins that disruption budgets cause. A covered pod that may move has an empty list. */
 export function budgetReasons(budgets: readonly CoveringBudget[]): Map<ClusterPod, Reason[]> {
   const covering = new Map<ClusterPod, CoveringBudget[]>();

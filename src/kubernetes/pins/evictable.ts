@@ -17,7 +17,7 @@ export function withEvictable(
   placed: readonly PlacedPod[],
   hasBudget: (pod: ClusterPod) => boolean,
   keepsEmptyDirs: boolean,
-  keepsPrimaries: boolean,
+  keepsPrimary: (pod: ClusterPod) => boolean,
 ): PlacedPod[] {
   const owners = Map.groupBy(placed, ownerOf);
   // An owner with a free pod is left alone, so that `restarts: replicated` moves what it did before.
@@ -30,7 +30,7 @@ export function withEvictable(
     const { pod, reasons } = one;
     if (!replicated.has(one) || !reasons.every((reason) => isWaivable(reason, pod, keepsEmptyDirs)))
       return one;
-    return keepsPrimaries && hasPrimaryLabel(pod.labels)
+    return hasPrimaryLabel(pod.labels) && keepsPrimary(pod)
       ? { ...one, reasons: [...reasons, { code: 'primary' }] }
       : { ...one, reasons: [], waived: reasons };
   });

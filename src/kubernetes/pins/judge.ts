@@ -7,7 +7,7 @@ import { admittedBy, VerticalAutoscalers } from '../admission/vpa.ts';
 import type { AddOns } from '../input/add-ons.ts';
 import { type Amounts, larger, plus } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
-import { budgetReasons, type CoveringBudget } from '../namespaces/budgets.ts';
+import { budgetReasons, type CoveringBudget, forbidsRestart } from '../namespaces/budgets.ts';
 import { LimitRanges } from '../namespaces/limit-ranges.ts';
 import { readQuotas } from '../namespaces/quotas.ts';
 import { deviceOf } from '../nodes/gpu-cards.ts';
@@ -138,7 +138,8 @@ export function judge(
     pinned,
     (pod) => budgets.has(pod),
     cluster.emptyDirs === 'stay',
-    !cluster.unpin?.includes('primary'),
+    // A primary's own budget would otherwise bind its whole workload.
+    (pod) => !cluster.unpin?.includes('primary') || forbidsRestart(cluster.budgets, pod),
   );
   for (const { pod, owner, reasons } of classified)
     if (reasons.length === 0)
