@@ -45,6 +45,17 @@ describe('a service and its database', () => {
     expect(difference).toMatchObject({ pricePerHour: '-0.2', bill: '1.312' });
   });
 
+  test('need no price if they end in one region', async () => {
+    const workloads = unpriced.workloads.map((each) => ({ ...each, movable: true, requests: { cpu: '1m' } }));
+    const plan = await planOf(
+      { ...unpriced, workloads },
+      { drain: { nodes: unpriced.nodes.map(({ name }) => name).filter((name) => name !== 'gcp-1') } },
+      engine,
+    );
+    expect(movesOf(plan).flat()).toContain('orders-0 aws-1>gcp-1');
+    expect(plan.warnings.map(({ code }) => code)).not.toContain('unknown-traffic-cost');
+  });
+
   test('are scored by the bill', () => {
     const [{ nodes }] = scorePlaces({ snapshot: egress, options: {} }, { slots: [] }, [
       'default/orders',

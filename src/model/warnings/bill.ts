@@ -55,18 +55,28 @@ function statedRegion(node: Node): string | undefined {
   return labelOf(node, 'region') ?? (isOpaque ? undefined : regionOfLocation(place));
 }
 
-function unknownTraffic({ nodes, calls = [], trafficPrices = [] }: Snapshot, { slots }: Planned): Warning[] {
+function unknownTraffic(
+  { nodes, calls = [], trafficPrices = [] }: Snapshot,
+  { slots, placement }: Planned,
+): Warning[] {
   const named = new Map(nodes.map((node) => [node.name, node]));
   const regionOf = memoized((node: Node | undefined) => node && statedRegion(node));
   const unmeasured = new Set(
     calls.filter(({ stress }) => stress === undefined).flatMap(({ from, to }) => [refKey(from), refKey(to)]),
   );
   const hasTraffic = calls.some(({ stress }) => stress !== undefined);
+  const ends = new Map(placement.map((each) => [each.workload, Object.keys(each.nodes)]));
+  const endsInOneRegion = ({ from, to }: Call): boolean => {
+    const hosts = [from, to].flatMap((ref) => ends.get(refKey(ref)) ?? []);
+    const regions = new Set(hosts.map((name) => regionOf(named.get(name))));
+    return regions.size <= 1 && !regions.has(undefined);
+  };
+  const isKnown = hasTraffic && (trafficPrices.length > 0 || calls.every(endsInOneRegion));
   const crossing = slots
     .flatMap(({ moves }) => moves)
     .filter(({ workload, from, to }) => {
       const [source, target] = [regionOf(named.get(from)), regionOf(named.get(to))];
-      const isPriced = hasTraffic && trafficPrices.length > 0 && !unmeasured.has(workload);
+      const isPriced = isKnown && !unmeasured.has(workload);
       return !isPriced && source !== undefined && target !== undefined && source !== target;
     });
   if (crossing.length === 0) return [];
