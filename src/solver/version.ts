@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+ccb737a3b67c';
+export const SOLVER_VERSION = '0.3.0+d5ee81c9e885';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+1432e70bd01b';
+export const CONVERTER_VERSION = '0.3.0+df76869e4a5d';

@@ -19,7 +19,6 @@ export const Gap = z
     'not a percentage below 100 such as "1%", or a fraction such as 0.01',
   )
   .meta({
-    id: 'WantedGap',
     description:
       'Stop once the plan is proved this close to optimal, as a percentage or a fraction. By default, the search goes on while it makes progress.',
     type: ['string', 'number'],
