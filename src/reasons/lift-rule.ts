@@ -95,3 +95,14 @@ export function withSubjects(
 export function workloadOf({ snapshot }: PlanRequest, subject: string): Workload | undefined {
   return snapshot.workloads.find((workload) => workloadKey(workload) === subject);
 }
+
+/** The subject and the lift of a rule that one option turns on. */
+export function liftByOption(option: 'keepLoad' | 'keepMajority'): Pick<LiftRule, 'subjects' | 'lift'> {
+  return {
+    subjects: ({ options }) => (options[option] ? [option] : []),
+    lift: ({ snapshot, options }, subjects) => ({
+      snapshot,
+      options: subjects.has(option) ? { ...options, [option]: false } : options,
+    }),
+  };
+}

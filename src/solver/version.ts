@@ -2,4 +2,4 @@
 export const SOLVER_VERSION = '0.3.0+d5ee81c9e885';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+df76869e4a5d';
+export const CONVERTER_VERSION = '0.3.0+5d967bc867db';

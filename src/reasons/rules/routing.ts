@@ -1,12 +1,8 @@
-import type { LiftRule } from '../lift-rule.ts';
+import { type LiftRule, liftByOption } from '../lift-rule.ts';
 
 /** Lifting lets replicas behind local routing take any share of the load. */
 export const replicaLoad: LiftRule = {
   rule: 'replica-load',
-  subjects: ({ options }) => (options.keepLoad ? ['keepLoad'] : []),
-  lift: ({ snapshot, options }, subjects) => ({
-    snapshot,
-    options: subjects.has('keepLoad') ? { ...options, keepLoad: false } : options,
-  }),
+  ...liftByOption('keepLoad'),
   words: () => 'replicas behind local routing must stay evenly loaded and reachable (keepLoad)',
 };

@@ -6,7 +6,7 @@ import { DEFAULT_KEEP_SPREAD, resolveOptions } from '../../model/options.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countsOf } from '../../model/replicas/placement.ts';
 import { counted } from '../../model/values/counted.ts';
-import type { LiftRule } from '../lift-rule.ts';
+import { type LiftRule, liftByOption } from '../lift-rule.ts';
 
 type Budget = 'nodesPerSlot' | 'replicasPerSlot' | 'workloadPerSlot';
 
@@ -138,11 +138,7 @@ export const keepSpread: LiftRule = {
 
 export const keepMajority: LiftRule = {
   rule: 'keep-majority',
-  subjects: ({ options }) => (options.keepMajority ? ['keepMajority'] : []),
-  lift: ({ snapshot, options }, subjects) => ({
-    snapshot,
-    options: subjects.has('keepMajority') ? { ...options, keepMajority: false } : options,
-  }),
+  ...liftByOption('keepMajority'),
   words: () => 'no node or zone may get half of a replicated group (keepMajority)',
 };
 
