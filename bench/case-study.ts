@@ -10,27 +10,26 @@ import { drawTimes } from './case-study/plot.ts';
 import { FULLER, type Group, measure, seedsOf } from './case-study/studies.ts';
 import { againstTable, claimsTable, groupTable } from './case-study/tables.ts';
 import { fill } from './paper/document.ts';
+import { releaseOf, seriesOf } from './paper/series.ts';
 
 /**
  * The two case studies of the iDynamics paper (section VIII-C) in simulation: `npm run bench:case-study`.
  *
- *   node bench/case-study.ts [--quick] [--seeds 30] [--commit HASH]
+ *   node bench/case-study.ts [--quick] [--seeds 30] [--series NAME | --commit HASH]
  *
- * Prints the tables of bench/case-study/results.md, and writes them there with plots and numbers in bench/results/case-study. Seeds follow from the commit, so
- * that `--commit` repeats a run. --quick: few seeds and no variants of the parameters, about a minute; writes nothing.
+ * Prints the tables of bench/case-study/results.md, and writes them there with plots and numbers in bench/results/case-study. Seeds follow from the series, so
+ * that `--series` repeats a run. --quick: few seeds and no variants of the parameters, about a minute; writes nothing.
  */
 const { values } = parseArgs({
   options: {
     quick: { type: 'boolean', default: false },
     seeds: { type: 'string' },
+    series: { type: 'string' },
     commit: { type: 'string' },
   },
 });
 const root = join(import.meta.dirname, '..');
-const commit = execFileSync('git', ['rev-parse', values.commit ?? 'HEAD'], {
-  cwd: root,
-  encoding: 'utf8',
-}).trim();
+const commit = seriesOf(values);
 const seeds = Number(values.seeds ?? (values.quick ? 10 : 30));
 
 const groups: Group[] = [];
@@ -54,10 +53,10 @@ const findings: Finding[] = CLAIMS.flatMap((claim) => {
 });
 const parts = {
   run: [
-    `- Seeds of commit \`${commit}\`, ${seeds} for each size: ${[5, 10, 15].map((nodes) => `${seedsOf(commit, nodes, 1)[0]} and on (${nodes} nodes)`).join(', ')}.`,
-    `- Solver version \`${SOLVER_VERSION}\`; Node ${process.version}, one process on a shared virtual machine (${cpus().length} × ${cpus()[0]?.model}).`,
+    `- Seeds of the series \`${commit}\`, ${seeds} for each size: ${[5, 10, 15].map((nodes) => `${seedsOf(commit, nodes, 1)[0]} and on (${nodes} nodes)`).join(', ')}.`,
+    `- Version ${releaseOf(SOLVER_VERSION)}; Node ${process.version}, one process on a shared virtual machine (${cpus().length} × ${cpus()[0]?.model}).`,
     `- ${groups.reduce((sum, { runs }) => sum + Object.keys(runs).length * seeds, 0)} runs, ${Math.round((cpu.user + cpu.system) / 1e6)} s of processor time.`,
-    `- The same again: \`npm run bench:case-study -- --commit ${commit} --seeds ${seeds}\``,
+    `- The same again: \`npm run bench:case-study -- --series ${commit} --seeds ${seeds}\``,
   ].join('\n'),
   claims: claimsTable(findings),
   graphs: groupTable(of(base, 'graphs')),

@@ -12,18 +12,20 @@ import { fill } from './paper/document.ts';
 import type { Scheme } from './paper/measure.ts';
 import { draw } from './paper/plot.ts';
 import { ALPHA, GROUPS } from './paper/runs.ts';
+import { seriesOf } from './paper/series.ts';
 
 /**
  * The paper's schemes carried out on a real control plane: `npm run bench:executed`. Each configuration of `bench:paper` is brought to life, and
  * changed by `kubectl restow apply` (optimal, heuristic) or by rollouts that kube-scheduler places (RC, RU).
  *
- *   node bench/executed.ts [--seeds 5] [--commit HASH] [--groups 32x10:2,32x10:5] [--runs FILE] [--write] [--json]
+ *   node bench/executed.ts [--seeds 5] [--series NAME | --commit HASH] [--groups 32x10:2,32x10:5] [--runs FILE] [--write] [--json]
  *
  * --groups: sizes and numbers of locations. --runs: what has been measured is added there, line by line, and not measured again.
  * --write: the table into bench/paper/results.md, and the plots into bench/results/paper.
  */
 const { values } = readFlags(process.argv.slice(2), {
   seeds: { type: 'string', default: '5' },
+  series: { type: 'string' },
   commit: { type: 'string', default: 'HEAD' },
   groups: { type: 'string', default: '32x10:2,32x10:5' },
   runs: { type: 'string' },
@@ -37,7 +39,7 @@ const SCHEMES: Readonly<Record<Size, readonly Scheme[]>> = {
   '100x27': ['heuristic', 'RC', 'RU'],
 };
 
-const commit = execFileSync('git', ['rev-parse', values.commit], { cwd: root, encoding: 'utf8' }).trim();
+const commit = seriesOf(values);
 const wanted = values.groups.split(',');
 const jobs = Array.from({ length: Number(values.seeds) }, (_, i) => i).flatMap((i) =>
   GROUPS.filter(([size, locations]) => wanted.includes(`${size}:${locations}`)).flatMap(([size, locations]) =>
@@ -73,7 +75,7 @@ const sorted = rows.toSorted((a, b) => orderOf(a) - orderOf(b) || a.seed - b.see
 console.log(values.json ? JSON.stringify({ commit, rows: sorted }) : tableOf(sorted));
 if (values.write) {
   const document = join(root, 'bench/paper/results.md');
-  const about = `Seeds of commit \`${commit}\`.`;
+  const about = `Seeds of the series \`${commit}\`.`;
   const table = `${about}\n\n${tableOf(sorted)}`;
   writeFileSync(document, fill(readFileSync(document, 'utf8'), { table }, 'bench:executed'));
   mkdirSync(join(root, 'bench/results/paper'), { recursive: true });

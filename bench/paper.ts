@@ -4,20 +4,21 @@ import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { claimsOf } from './paper/claims.ts';
-import { SIZES, type Size, seedsOf } from './paper/configurations.ts';
+import { SIZES, seedsOf } from './paper/configurations.ts';
 import { fill } from './paper/document.ts';
 import { panelsOf } from './paper/figures.ts';
 import { draw } from './paper/plot.ts';
 import { type Extent, GROUPS, measureAll, type Run, Runs } from './paper/runs.ts';
+import { releaseOf, seriesOf } from './paper/series.ts';
 import { alphaTable, claimsTable, proofTable, schemeTable, slotsTable } from './paper/tables.ts';
 
 /**
  * The paper's evaluation repeated (Fig. 5 to 7): `npm run bench:paper`, about half an hour of processor time.
  *
- *   node bench/paper.ts [--quick] [--json] [--plots DIR] [--commit HASH] [--configurations 50] [--proofs 10]
+ *   node bench/paper.ts [--quick] [--json] [--plots DIR] [--series NAME | --commit HASH] [--configurations 50] [--proofs 10]
  *                       [--work 20]
  *
- * Prints the tables of bench/paper/results.md. The seeds follow from the commit, so that `--commit` repeats a run: all but
+ * Prints the tables of bench/paper/results.md. The seeds follow from the series, so that `--series` repeats a run: all but
  * processor times is the same. A run without other options writes the tables into bench/paper/results.md and the plots and
  * numbers to bench/results/paper; `--plots` writes plots and numbers to a folder and leaves the document alone.
  *
@@ -32,6 +33,7 @@ const { values } = parseArgs({
     quick: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
     plots: { type: 'string' },
+    series: { type: 'string' },
     commit: { type: 'string' },
     configurations: { type: 'string' },
     proofs: { type: 'string' },
@@ -64,13 +66,13 @@ const seeds = Object.fromEntries(
 const numbers = { ...about, seeds, cpuSeconds: seconds, claims, panels };
 const parts = {
   run: [
-    `- Seeds of commit \`${commit}\`; solver version ${versionsOf(list)}.`,
+    `- Seeds of the series \`${commit}\`; version ${[...new Set(list.map((run) => releaseOf(run.solverVersion)))].join(', ')}.`,
     `- ${configurations} configurations for each size and R; \`exact\` on ${proofs} of each R with 100 microservices.`,
     `- Work limit of a plan: ${workLimit / 1e6} million units.`,
     `- Node ${about.node}, one process on a shared virtual machine (${about.cpu}).`,
     `- ${list.length} plans, ${seconds} s of processor time in all.`,
     `- First seeds: ${GROUPS.map(([size, r]) => `${seeds[`${size} R=${r}`][0]} (${size}, R = ${r})`).join(', ')}.`,
-    `- The same again: \`npm run bench:paper -- --commit ${commit} --configurations ${configurations} --proofs ${proofs} --work ${workLimit / 1e6}\``,
+    `- The same again: \`npm run bench:paper -- --series ${commit} --configurations ${configurations} --proofs ${proofs} --work ${workLimit / 1e6}\``,
   ].join('\n'),
   claims: claimsTable(claims),
   'fig5-unit': alphaTable(runs, 'unit'),
@@ -98,10 +100,7 @@ async function evaluate(): Promise<Evaluation> {
   const count = (given: string | undefined, quick: number, usual: number) =>
     given === undefined ? (values.quick ? quick : usual) : Number(given);
   const extent: Extent = {
-    commit: execFileSync('git', ['rev-parse', values.commit ?? 'HEAD'], {
-      cwd: root,
-      encoding: 'utf8',
-    }).trim(),
+    commit: seriesOf(values),
     configurations: count(values.configurations, 3, 50),
     proofs: count(values.proofs, 1, 10),
     workLimit: count(values.work, 1, 20) * 1e6,
@@ -112,13 +111,6 @@ async function evaluate(): Promise<Evaluation> {
     console.error(`${run.size} R=${run.locations} seed ${run.seed}: ${run.scheme}, α = ${run.alpha}`);
   }
   return { node: process.version, cpu: `${cpus().length} × ${cpus()[0]?.model}`, extent, runs: made };
-}
-
-/** The solver that made the plans; of a commit repeated with a later one, what is proved stays the same. */
-function versionsOf(all: readonly Run[]): string {
-  const of = (size: Size) => new Set(all.filter((run) => run.size === size).map((run) => run.solverVersion));
-  const [small, large] = (Object.keys(SIZES) as Size[]).map((size) => [...of(size)].sort().join(', '));
-  return small === large ? `\`${small}\`` : `\`${small}\` (32 × 10), \`${large}\` (100 × 27)`;
 }
 
 async function writePlots(to: string): Promise<void> {

@@ -15,7 +15,7 @@ export type Pricing = 'unit' | 'capacity';
 
 /**
  * Consecutive seeds from the first 32 bits of the SHA-256 of `<commit> <size> <R>`, so that they cannot be chosen.
- * @param commit 40 hexadecimal digits
+ * @param commit a commit's hash, or another name of a series
  */
 export function seedsOf(commit: string, size: Size, locations: number, count: number): number[] {
   const digest = createHash('sha256').update(`${commit} ${size} ${locations}`).digest();
