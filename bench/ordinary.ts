@@ -4,14 +4,15 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { oneOf, readFlags } from '../client/terminal/flags.ts';
 import { playDay, type Scenario } from '../test/weeks/ordinary/day.ts';
-import { guidedPolicy } from '../test/weeks/ordinary/guide.ts';
 import type { Metered } from '../test/weeks/ordinary/meter.ts';
-import { printRow } from './fleets/measure.ts';
+import { policyBeside } from '../test/weeks/ordinary/values.ts';
+import { median, printRow } from './fleets/measure.ts';
 
 const { values } = readFlags(process.argv.slice(2), {
   autoscaler: { type: 'string', default: 'karpenter' },
   // Each cluster as NODES, or NODES:FIXED with the size of a pool that no autoscaler manages.
   nodes: { type: 'string', default: '12,14:3,15,17,18:3,20,22:4,24' },
+  sides: { type: 'string', default: 'alone,tuned,restow,restow-tuned' },
   seed: { type: 'string', default: '500' },
   'churn-seed': { type: 'string', default: '0' },
   hours: { type: 'string', default: '24' },
@@ -23,7 +24,7 @@ const { values } = readFlags(process.argv.slice(2), {
 });
 const autoscaler = oneOf('autoscaler', values.autoscaler, ['karpenter', 'cluster-autoscaler'] as const);
 const policy = {
-  ...guidedPolicy(autoscaler),
+  ...policyBeside(autoscaler),
   workLimit: Number(values['work-limit']),
   ...JSON.parse(values.policy),
 };
@@ -43,48 +44,52 @@ async function resultOf(scenario: Scenario): Promise<Metered> {
   return JSON.parse(readFileSync(file, 'utf8'));
 }
 
+/** The autoscaler's best known settings. */
+const TUNED: Partial<Scenario> =
+  autoscaler === 'karpenter'
+    ? { consolidationPolicy: 'Balanced' }
+    : { tuning: 0.8, scoring: 'MostAllocated' };
+const SIDES: Record<string, Partial<Scenario>> = {
+  alone: {},
+  tuned: TUNED,
+  restow: { policy },
+  'restow-tuned': { ...TUNED, policy },
+};
+const sides = values.sides.split(',').map((side) => oneOf('sides', side, Object.keys(SIDES)));
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
-const changes: number[] = [];
-printRow(
-  'Nodes',
-  'Fixed',
-  "Restow's cost",
-  'Threshold 0.8',
-  'Lower bound',
-  'Restarts',
-  'Seconds Pending',
-  'Outages',
-  'Runs (misreported)',
-);
+const rows: (Metered & { side: string; change: number })[] = [];
+
+printRow('Nodes', 'Fixed', ...sides);
 for (const cluster of values.nodes.split(',')) {
   const [nodes, fixed = 0] = cluster.split(':').map(Number);
   const scenario = {
-    ...{
-      autoscaler,
-      nodes,
-      fixed,
-      seed: Number(values.seed) + nodes,
-      churnSeed: Number(values['churn-seed']),
-    },
-    ...{ hours: Number(values.hours), isQuiet: values.quiet },
-  };
-  const alone = await resultOf(scenario);
-  const tuned = autoscaler === 'cluster-autoscaler' && (await resultOf({ ...scenario, tuning: 0.8 }));
-  const both = await resultOf({ ...scenario, policy });
-  changes.push(both.cost / alone.cost - 1);
-  printRow(
+    autoscaler,
     nodes,
     fixed,
-    ...[both.cost, tuned ? tuned.cost : 0, alone.bound].map((cost) =>
-      cost ? percent(cost / alone.cost - 1) : '',
-    ),
-    `${alone.evictions} / ${both.evictions + both.moves} (${both.moves})`,
-    `${alone.pendingSeconds} / ${both.pendingSeconds}`,
-    `${alone.outages} / ${both.outages} (${both.ownOutages})`,
-    `${both.runs} (${both.misreported})`,
+    seed: Number(values.seed) + nodes,
+    churnSeed: Number(values['churn-seed']),
+    hours: Number(values.hours),
+    isQuiet: values.quiet,
+  };
+  const alone = await resultOf(scenario);
+  for (const side of sides) {
+    const metered = await resultOf({ ...scenario, ...SIDES[side] });
+    rows.push({ ...metered, side, change: metered.cost / alone.cost - 1 });
+  }
+  printRow(nodes, fixed, ...rows.slice(-sides.length).map(({ change }) => percent(change)));
+}
+
+console.log();
+printRow('Side', 'Median bill', 'Restarts', 'Seconds Pending', 'Outages', 'Runs (misreported)', 'Most runs');
+for (const [side, own] of Map.groupBy(rows, ({ side }) => side)) {
+  const sum = (key: keyof Metered): number => own.reduce((total, row) => total + row[key], 0);
+  printRow(
+    side,
+    percent(median(own.map(({ change }) => change))),
+    `${sum('evictions') + sum('moves')} (${sum('moves')})`,
+    sum('pendingSeconds'),
+    `${sum('outages')} (${sum('ownOutages')})`,
+    `${sum('runs')} (${sum('misreported')})`,
+    Math.max(...own.map(({ runs }) => runs)),
   );
 }
-changes.sort((a, b) => a - b);
-const median = (changes[changes.length >> 1] + changes[(changes.length - 1) >> 1]) / 2;
-const mean = changes.reduce((sum, each) => sum + each, 0) / changes.length;
-console.log(`Mean ${percent(mean)}, median ${percent(median)}, worst ${percent(Math.max(...changes))}`);

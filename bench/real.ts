@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { oneOf, readFlags } from '../client/terminal/flags.ts';
-import { guidedPolicy } from '../test/weeks/ordinary/guide.ts';
+import { policyBeside } from '../test/weeks/ordinary/values.ts';
 import { printRow } from './fleets/measure.ts';
 import { caseOf } from './real/cases.ts';
 import { type Played, play, type Side } from './real/play.ts';
@@ -40,6 +40,8 @@ const SIDES: Record<string, Side> = {
   ...(program
     ? { tuned: { threshold: 0.8 } }
     : {
+        balanced: { consolidation: { policy: 'Balanced' } },
+        'restow-balanced': { hasAgent: true, consolidation: { policy: 'Balanced' } },
         waiting: { hasAgent: true, consolidation: { policy: 'WhenEmptyOrUnderutilized', afterMinutes: 30 } },
         'when-empty': { hasAgent: true, consolidation: { policy: 'WhenEmpty' } },
       }),
@@ -107,11 +109,20 @@ printRow(
   'Nodes gone, reported / metered',
   'Model: bill, restarts, seconds',
 );
-for (const { cluster, side, played, scenario, workLimit, threshold } of rows) {
+for (const { cluster, side, played, scenario, workLimit, threshold, consolidation } of rows) {
   const { restarts, outages, byRestow, pendingSeconds, reported, gone = [], nodes } = played;
-  const policy = workLimit ? { ...guidedPolicy(autoscaler), workLimit } : undefined;
+  const policy = workLimit ? { ...policyBeside(autoscaler), workLimit } : undefined;
   const modelled =
-    scenario && (await model?.playDay({ ...scenario, tuning: threshold, policy }, () => undefined));
+    scenario &&
+    (await model?.playDay(
+      {
+        ...scenario,
+        tuning: threshold,
+        ...(consolidation?.policy === 'Balanced' && { consolidationPolicy: 'Balanced' }),
+        policy,
+      },
+      () => undefined,
+    ));
   const own = (count: number) => (workLimit ? ` (${count})` : '');
   const against = (amounts: readonly number[], metered: number): string =>
     workLimit ? `${amounts.reduce((sum, each) => sum + each, 0).toFixed(3)} / ${metered.toFixed(3)}` : '';

@@ -5,6 +5,7 @@ import { runScenario } from './real/scenario.ts';
 const SIDES: Record<string, string> = { karpenter: 'alone', 'at-once': 'restow', restow: 'waiting' };
 
 const { days, sides, ...flags } = readFlags(process.argv.slice(2), {
+  // Each cluster as NODES, or NODES:PERCENT with the share of stateful replicas.
   nodes: { type: 'string', default: '15' },
   days: { type: 'string', default: '2' },
   seed: { type: 'string', default: '63000' },

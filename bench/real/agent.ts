@@ -1,6 +1,5 @@
 import type { Figures } from '../../client/agent/published.ts';
-import { runContainer } from '../../test/cluster/agent/chart.ts';
-import { installAsGuide } from '../../test/cluster/agent/guide.ts';
+import { CHART, helm, runContainer } from '../../test/cluster/agent/chart.ts';
 import type { Api } from '../../test/cluster/api.ts';
 import { type MachineType, priceFile } from '../../test/cluster/karpenter.ts';
 import { until } from '../../test/cluster/scene.ts';
@@ -9,19 +8,22 @@ import type { Cluster } from '../../test/cluster/start.ts';
 const MAPS = '/api/v1/namespaces/restow-system/configmaps';
 
 /**
- * Installs the chart with the guide's commands, and runs the agent's container as a process.
+ * Installs the chart with a values file, and runs the agent's container as a process.
  * @param values more chart values, as `helm --set` takes them
  * @returns the function that lets the agent apply plans
  */
 export async function startAgent(
   cluster: Cluster,
   types: readonly MachineType[],
+  valuesFile: string,
   values: string,
 ): Promise<() => Promise<unknown>> {
   const { api } = cluster;
-  await installAsGuide(
+  await helm(
     cluster,
-    `--set agent.config.policy.restarts=evictable --set-file agent.prices=${priceFile(cluster, types)} --set '${values}'`,
+    ...['install', 'restow', CHART, '--create-namespace', '--values', valuesFile],
+    ...['--set', 'image.repository=registry.example/restow,namespaces={*}', '--set', values],
+    ...['--set-file', `agent.prices=${priceFile(cluster, types)}`],
   );
   // The first report takes several searches, and is made before the clock starts.
   const stop = (isStopped: boolean) =>

@@ -50,19 +50,21 @@ const QUIET: Record<string, () => Case> = {
 };
 
 /**
- * @param name one of `QUIET`, or `KIND:SEED:NODES[:FIXED]`. The kind `ordinary` is the model's busy cluster, and `plain`
- * has only its applications. The load of `daily` changes only with the time of day, and that of `still` never.
+ * @param name one of `QUIET`, or `KIND:SEED:NODES[:FIXED[:PERCENT]]`. The kind `ordinary` is the model's busy cluster, and
+ * `plain` has only its applications. The load of `daily` changes only with the time of day, and that of `still` never.
+ * `PERCENT` of the applications' replicas are in StatefulSets.
  */
 export function caseOf(name: string, autoscaler: Scenario['autoscaler'], hours: number): Case {
   if (Object.hasOwn(QUIET, name)) return QUIET[name]();
-  const [, kind, ...numbers] = /^(ordinary|plain|daily|still):(\d+):(\d+)(?::(\d+))?$/.exec(name) ?? [];
+  const [, kind, ...numbers] =
+    /^(ordinary|plain|daily|still):(\d+):(\d+)(?::(\d+))?(?::(\d+(?:\.\d+)?))?$/.exec(name) ?? [];
   if (kind === undefined) throw new Error(`no such cluster: ${name}`);
-  const [seed, nodes, fixed] = numbers.map((text) => Number(text ?? 0));
-  const scenario = { seed, nodes, fixed, autoscaler, hours, isQuiet: kind === 'daily' };
+  const [seed, nodes, fixed, stateful] = numbers.map((text) => Number(text ?? 0));
+  const scenario = { seed, nodes, fixed, stateful, autoscaler, hours, isQuiet: kind === 'daily' };
   const start = drawCluster(scenario);
   if (kind === 'plain')
     for (const each of start.apps.values())
-      if (each.kind !== 'DaemonSet' && !each.name.startsWith('app-')) start.apps.delete(each.name);
+      if (each.kind !== 'DaemonSet' && !/^(app|db)-/.test(each.name)) start.apps.delete(each.name);
   return {
     start,
     pools: GROUPS,

@@ -14,8 +14,8 @@ import type { App } from '../../test/weeks/ordinary/apps.ts';
 import { scheduleChurn } from '../../test/weeks/ordinary/churn.ts';
 import type { OrdinaryCluster } from '../../test/weeks/ordinary/cluster.ts';
 import { START } from '../../test/weeks/ordinary/draw.ts';
-import { guidedPolicy } from '../../test/weeks/ordinary/guide.ts';
 import { TYPES } from '../../test/weeks/ordinary/placement.ts';
+import { type AutoscalerName, policyBeside, valuesFile } from '../../test/weeks/ordinary/values.ts';
 import { startAgent } from './agent.ts';
 import { asOffered, type Consolidation, underClusterAutoscaler, underKarpenter } from './autoscalers.ts';
 import type { Case } from './cases.ts';
@@ -56,23 +56,19 @@ export interface Played extends Totals {
   readonly load: number;
 }
 
-/** The chart values that differ from the guide's command: its timers run on the benchmark's clock. */
-function valuesFor({ speed, program, workLimit, values = [] }: Playing): string {
+/** The chart values that differ from the values file: the agent's timers run on the benchmark's clock. */
+function valuesFor({ speed, workLimit, values = [] }: Playing, autoscaler: AutoscalerName): string {
   const policy = {
     ...DEFAULT_POLICY,
     removalTimeout: '30m',
-    ...guidedPolicy(program ? 'cluster-autoscaler' : 'karpenter'),
+    ...policyBeside(autoscaler),
     workLimit,
   };
   const settings = Object.entries(policy).map(([key, value]) => {
     const duration = parseDuration(`${value}`);
     return `agent.config.policy.${key}=${duration === undefined ? value : `${duration / speed / 1000}s`}`;
   });
-  return [
-    ...settings,
-    ...(program ? ['karpenter.enabled=false,agent.config.emptied=cluster-autoscaler'] : []),
-    ...values,
-  ].join();
+  return [...settings, ...values].join();
 }
 
 /** Plays a case on a fresh control plane. */
@@ -95,7 +91,10 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
       : underKarpenter(cluster, played, speed, playing.consolidation));
     await createAll(cluster, start, autoscaler.realName, speed);
     stops.push(await provideVolumes(api));
-    const release = workLimit && (await startAgent(cluster, types.map(asOffered), valuesFor(playing)));
+    const beside = program ? 'cluster-autoscaler' : 'karpenter';
+    const release =
+      workLimit &&
+      (await startAgent(cluster, types.map(asOffered), valuesFile(beside), valuesFor(playing, beside)));
     if (release) await runContainer(cluster, 'restow-sweeper');
     const [meter, cloud] = [new Meter(speed, priceOf), new Cloud()];
     writeFileSync(`${name}.log`, '');

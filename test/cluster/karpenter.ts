@@ -144,7 +144,7 @@ export async function populate(
 /** With Karpenter's default budget. */
 export async function allowDisruption(
   api: Api,
-  consolidationPolicy: 'WhenEmpty' | 'WhenEmptyOrUnderutilized',
+  consolidationPolicy: 'WhenEmpty' | 'WhenEmptyOrUnderutilized' | 'Balanced',
   consolidateAfter = '0s',
 ): Promise<void> {
   await api.patch(`${POOLS}/default`, {

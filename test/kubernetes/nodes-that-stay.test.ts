@@ -87,6 +87,8 @@ test.each([
   [{ budgets: [{ nodes: '0', schedule: '0 9 * * mon-fri', duration: '8h' }] }, false],
   [{ budgets: [{ nodes: '0', reasons: ['Drifted'] }] }, false],
   [{ consolidationPolicy: 'WhenEmpty' }, false],
+  [{ consolidationPolicy: 'Balanced' }, false],
+  [{ consolidationPolicy: 'Balanced', budgets: [{ nodes: '0', reasons: ['Underutilized'] }] }, true],
 ])('a NodePool with %j', async (disruption, isFrozen) => {
   const objects = list(
     node('n1', {}, { labels: { [POOL]: 'main' } }),

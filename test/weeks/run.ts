@@ -6,7 +6,7 @@ import { failEachWrite, playPerson } from './marks/faults.ts';
 import { Site } from './marks/site.ts';
 import { STORIES } from './marks/stories.ts';
 import { playDay } from './ordinary/day.ts';
-import { guidedPolicy } from './ordinary/guide.ts';
+import { policyBeside } from './ordinary/values.ts';
 import { playScenario, SCENARIOS } from './scenarios.ts';
 import { playWeek } from './week.ts';
 
@@ -68,7 +68,7 @@ const ORDINARY = [
 for (const peer of part('ordinary', ORDINARY)) {
   const scenario = { nodes: 12, fixed: 3, ...peer };
   const alone = await playDay(scenario, log);
-  const both = await playDay({ ...scenario, policy: guidedPolicy(peer.autoscaler) }, log);
+  const both = await playDay({ ...scenario, policy: policyBeside(peer.autoscaler) }, log);
   const ratio = both.cost / alone.cost;
   tell(
     ratio < 1 && both.runs > 0 && both.misreported === 0 && both.ownOutages === 0 && both.cordonMinutes <= 60,

@@ -28,7 +28,7 @@ const HALF_EMPTY: Snapshot = {
     replicas: { [name]: 1, [NAMES[(i + 1) % NAMES.length]]: 1 },
   })),
 };
-/** The only departure from the guide: the default policy would wait ten minutes. */
+/** The only departure from the guide: its policy plans only every 15 minutes. */
 const HURRY = '--set agent.config.policy.interval=2s,agent.config.policy.surplusFor=4s';
 
 function readGuide(): string {

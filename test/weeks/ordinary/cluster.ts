@@ -5,7 +5,16 @@ import { claimed } from '../../kubernetes/objects.ts';
 import { isUnschedulable, isUp, MINUTE, nameOf } from '../cluster.ts';
 import type { App } from './apps.ts';
 import { controllersOf, HASH, NAMESPACE, nodeOf, ownerOf, templateOf } from './objects.ts';
-import { allowedZones, bestHost, evictable, fits, type Host, type Replica, ZONES } from './placement.ts';
+import {
+  allowedZones,
+  bestHost,
+  evictable,
+  fits,
+  type Host,
+  type Replica,
+  type ScoringStrategy,
+  ZONES,
+} from './placement.ts';
 
 const LAUNCH_MS = 1.5 * MINUTE;
 const TERMINATION_MS = MINUTE;
@@ -43,6 +52,7 @@ export class OrdinaryCluster {
   failureOf: (pod: LivePod) => Pod['status'] = () => undefined;
   /** Told of each replacement that its ReplicaSet adopts. */
   onMove: (pod: Pod) => void = () => undefined;
+  scoring: ScoringStrategy = 'LeastAllocated';
   readonly #longestStartS: number;
   readonly #random: Random;
   #agenda: { at: number; act: () => void }[] = [];
@@ -105,7 +115,9 @@ export class OrdinaryCluster {
     delay = LAUNCH_MS,
     join = (node: Node) => node,
   ): string {
-    const host = { ...wanted, name: wanted.name ?? `node-${++this.#serial}`, pods: [] };
+    // The hosts of an autoscaler's simulation have an empty name.
+    const host = { ...wanted, name: wanted.name || `node-${++this.#serial}`, pods: [] };
+    if (this.machines.has(host.name)) throw new Error(`two machines are named "${host.name}"`);
     this.machines.set(host.name, host);
     this.after(delay, () => {
       this.store.put(join(nodeOf(host)));
@@ -251,7 +263,7 @@ export class OrdinaryCluster {
     const untainted = fitting.filter(({ node }) => !node.spec?.taints?.length);
     const chosen =
       fitting.find(({ name }) => name === pod.status?.nominatedNodeName) ??
-      bestHost(replica, untainted.length > 0 ? untainted : fitting, this.hosts);
+      bestHost(replica, untainted.length > 0 ? untainted : fitting, this.hosts, this.scoring);
     const conditions = [
       { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: 'Insufficient cpu' },
     ];

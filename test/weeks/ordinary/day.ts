@@ -6,8 +6,10 @@ import { HOUR } from '../events.ts';
 import { scheduleChurn } from './churn.ts';
 import { ClusterAutoscaler } from './cluster-autoscaler.ts';
 import { drawCluster, GROUPS, START } from './draw.ts';
-import { Karpenter } from './karpenter.ts';
+import { type ConsolidationPolicy, Karpenter } from './karpenter.ts';
 import { Meter, type Metered, TICK_MS } from './meter.ts';
+import type { ScoringStrategy } from './placement.ts';
+import type { AutoscalerName } from './values.ts';
 
 export interface Scenario {
   readonly seed: number;
@@ -15,11 +17,16 @@ export interface Scenario {
   readonly nodes: number;
   /** How many of the nodes no autoscaler manages. */
   readonly fixed: number;
+  /** The percentage of the applications' replicas that are in StatefulSets. */
+  readonly stateful?: number;
   readonly hours: number;
   readonly isQuiet?: boolean;
-  readonly autoscaler: 'karpenter' | 'cluster-autoscaler';
+  readonly autoscaler: AutoscalerName;
   /** Karpenter's `consolidateAfter` in minutes, or Cluster Autoscaler's utilization threshold. */
   readonly tuning?: number | undefined;
+  readonly consolidationPolicy?: ConsolidationPolicy;
+  /** It applies after the first placement, so that every side starts alike. */
+  readonly scoring?: ScoringStrategy;
   /** The agent's policy. Without one, the autoscaler is alone. */
   readonly policy?: object | undefined;
 }
@@ -33,7 +40,7 @@ export async function playDay(scenario: Scenario, log: (line: string) => void): 
   const meter = new Meter(cluster);
   const peer =
     autoscaler === 'karpenter'
-      ? new Karpenter(cluster, (tuning ?? 0) * MINUTE)
+      ? new Karpenter(cluster, (tuning ?? 0) * MINUTE, scenario.consolidationPolicy)
       : new ClusterAutoscaler(cluster, GROUPS, tuning ?? 0.5);
   const say = (line: string): void => {
     log(`${new Date().toISOString().slice(11, 19)} ${meter.bill.toFixed(2)} ${line}`);
@@ -48,6 +55,7 @@ export async function playDay(scenario: Scenario, log: (line: string) => void): 
   };
   const agent = policy && new SimulatedAgent(store, config, say);
   cluster.after(5 * MINUTE, () => {
+    if (scenario.scoring) cluster.scoring = scenario.scoring;
     scheduleChurn(cluster, random(1000 * seed + churnSeed), START, hours * HOUR, !scenario.isQuiet);
     agent?.restart();
   });

@@ -15,6 +15,7 @@ export function drawCluster(scenario: {
   seed: number;
   nodes: number;
   fixed: number;
+  stateful?: number;
   autoscaler: string;
 }): OrdinaryCluster {
   const { seed, nodes, fixed, autoscaler } = scenario;
@@ -26,7 +27,8 @@ export function drawCluster(scenario: {
     return { type, pool, zone: ZONES[i % ZONES.length] };
   });
   const millicores = machines.reduce((sum, { type }) => sum + type.cpu, 0);
-  for (const app of draws.shuffled(drawApps(draws, millicores))) cluster.apps.set(app.name, app);
+  for (const app of draws.shuffled(drawApps(draws, millicores, scenario.stateful)))
+    cluster.apps.set(app.name, app);
   for (const machine of machines) cluster.launch(machine, 0);
   return cluster;
 }

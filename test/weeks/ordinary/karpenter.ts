@@ -19,6 +19,11 @@ const VALIDATION_MS = 15_000;
 /** A node that Karpenter expects to take a Pending or displaced pod is spared for this long. */
 const NOMINATION_MS = 20_000;
 
+/** `Balanced` may disrupt this many times the share of a pool that it saves: Karpenter's `BalancedK`. */
+const BALANCED_K = 2;
+
+export type ConsolidationPolicy = 'WhenEmptyOrUnderutilized' | 'Balanced';
+
 interface Claim {
   readonly metadata: ObjectMeta;
   readonly status?: { readonly nodeName: string };
@@ -45,6 +50,7 @@ interface Simulation {
 export class Karpenter {
   readonly #cluster: OrdinaryCluster;
   readonly #consolidateAfter: number;
+  readonly #policy: ConsolidationPolicy;
   readonly #lastPodEvents = new Map<string, { pods: string; at: number }>();
   /** The commands that wait for their replacement, by its name. */
   readonly #waiting = new Map<string, readonly string[]>();
@@ -53,10 +59,15 @@ export class Karpenter {
   #proposed: { names: readonly string[]; at: number } | undefined;
   #consolidatedState = '';
 
-  constructor(cluster: OrdinaryCluster, consolidateAfter: number) {
+  constructor(
+    cluster: OrdinaryCluster,
+    consolidateAfter: number,
+    consolidationPolicy: ConsolidationPolicy = 'WhenEmptyOrUnderutilized',
+  ) {
     this.#cluster = cluster;
     this.#consolidateAfter = consolidateAfter;
-    cluster.store.put(NODE_POOL);
+    this.#policy = consolidationPolicy;
+    cluster.store.put({ ...NODE_POOL, spec: { ...NODE_POOL.spec, disruption: { consolidationPolicy } } });
   }
 
   tick(): void {
@@ -160,9 +171,12 @@ export class Karpenter {
     const consolidate = (some: readonly LiveHost[]): Command | undefined => {
       const { added, nominated, isPremature } = this.#simulate(some, quiet.filter(isOpen));
       const [replacement, ...more] = added;
-      const price = some.reduce((sum, { type }) => sum + type.price, 0);
-      const isCheaper = more.length === 0 && (replacement?.type.price ?? 0) < price - 1e-9;
-      return isCheaper && !isPremature
+      const saving = priceOf(some) - (replacement?.type.price ?? 0);
+      const isCheaper = more.length === 0 && saving > 1e-9;
+      // Karpenter scores a command when it proposes it, and not again when it validates it.
+      const isApproved =
+        this.#policy !== 'Balanced' || this.#proposed || isWorthDisruption(saving, some, own);
+      return isCheaper && isApproved && !isPremature
         ? { names: some.map(({ name }) => name), replacement, nominated }
         : undefined;
     };
@@ -208,5 +222,20 @@ export class Karpenter {
 
 /** Karpenter first tries the nodes that save the most for each eviction. */
 function pricePerPod(host: Host): number {
-  return host.type.price / (1 + evictable(host).length);
+  return host.type.price / disruptionCost([host]);
+}
+
+function priceOf(hosts: readonly Host[]): number {
+  return hosts.reduce((sum, { type }) => sum + type.price, 0);
+}
+
+/** Each node counts as one more pod. */
+function disruptionCost(hosts: readonly Host[]): number {
+  return hosts.reduce((sum, host) => sum + 1 + evictable(host).length, 0);
+}
+
+/** The rule of `Balanced`, as in Karpenter's `disruption/balanced.go`. Empty nodes are deleted under every policy. */
+function isWorthDisruption(saving: number, drained: readonly Host[], pool: readonly Host[]): boolean {
+  if (drained.flatMap(evictable).length === 0) return true;
+  return (BALANCED_K * saving) / priceOf(pool) >= disruptionCost(drained) / disruptionCost(pool);
 }

@@ -2,7 +2,7 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { isUp, MINUTE } from '../cluster.ts';
 import { HOUR } from '../events.ts';
 import { isOpen, type OrdinaryCluster } from './cluster.ts';
-import { evictable, requested, TYPES } from './placement.ts';
+import { evictable } from './placement.ts';
 
 export const TICK_MS = 15_000;
 
@@ -10,8 +10,6 @@ export const TICK_MS = 15_000;
 export interface Metered {
   /** Of every machine, from its launch until it is gone. */
   cost: number;
-  /** The cost of the requested CPU at the lowest price per allocatable core. */
-  bound: number;
   /** Pods that the autoscaler evicted, and pods that Restow replaced. */
   evictions: number;
   moves: number;
@@ -30,7 +28,6 @@ export interface Metered {
 export class Meter {
   readonly metered = {
     cost: 0,
-    bound: 0,
     moves: 0,
     pendingSeconds: 0,
     outages: 0,
@@ -122,12 +119,7 @@ export class Meter {
   sample(): void {
     const { hosts, pending } = this.#cluster;
     const { metered } = this;
-    const pods = [...hosts.flatMap((host) => host.pods), ...pending].filter(
-      ({ app }) => app.kind !== 'DaemonSet',
-    );
-    const perMillicore = Math.min(...TYPES.map(({ price, cpu }) => price / cpu));
     metered.cost += (this.bill * TICK_MS) / HOUR;
-    metered.bound += (requested(pods, 'cpu') * perMillicore * TICK_MS) / HOUR;
     metered.pendingSeconds += (pending.length * TICK_MS) / 1000;
     const cordoned = hosts.filter(({ node }) => node.spec?.unschedulable);
     this.#cordonedSince = new Map(

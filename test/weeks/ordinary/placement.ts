@@ -95,8 +95,16 @@ export function fits(pod: Replica, host: Host, zones: readonly string[]): boolea
   return zones.includes(host.zone) && holds(host.type, [...host.pods, pod]);
 }
 
-/** kube-scheduler's main scores: least allocated, balance, topology spread and preferred anti-affinity. */
-export function bestHost(pod: Replica, fitting: readonly Host[], all: readonly Host[]): Host | undefined {
+/** Whether kube-scheduler prefers the emptiest node or the fullest. */
+export type ScoringStrategy = 'LeastAllocated' | 'MostAllocated';
+
+/** kube-scheduler's main scores: allocation, balance, topology spread and preferred anti-affinity. */
+export function bestHost(
+  pod: Replica,
+  fitting: readonly Host[],
+  all: readonly Host[],
+  scoring: ScoringStrategy,
+): Host | undefined {
   const { spread, prefersOwnNode } = pod.app;
   const inZone = siblingsByZone(pod, all);
   const crowds = fitting.map((host) => {
@@ -110,7 +118,8 @@ export function bestHost(pod: Replica, fitting: readonly Host[], all: readonly H
     );
     const crowding =
       crowds[i] / Math.max(1, ...crowds) + Number(prefersOwnNode === true && siblings(pod, host) > 0);
-    return -50 * (cpu + memory + Math.abs(cpu - memory)) - 200 * crowding;
+    const allocation = scoring === 'MostAllocated' ? -(cpu + memory) : cpu + memory;
+    return -50 * (allocation + Math.abs(cpu - memory)) - 200 * crowding;
   });
   return fitting[scores.indexOf(Math.max(...scores))];
 }
