@@ -43,8 +43,7 @@ export class RealCluster {
     ip('link set lo up');
     ip('link add bridge0 up type bridge');
     ip(`address add ${HOST}/24 dev bridge0`);
-    // Requests from the host enter the cluster through the first node's kube-proxy.
-    ip(`route add ${SERVICES} via ${HOST}1`);
+    enterThrough(1);
     const cluster = new RealCluster(await startControlPlane(credentials));
     await startRegistry(built);
     const guests = GUESTS.map((each) =>
@@ -70,19 +69,24 @@ export class RealCluster {
     return this.run('kubectl', line.split(' '), JSON.stringify(input));
   }
 
-  /** @throws unless it exits with 0 */
+  /** @returns its standard output @throws unless it exits with 0 */
   async restow(...args: string[]): Promise<string> {
     // Importing the client bundles it, which the process outside the sandbox need not do.
     const { startClient } = await import('../cluster/client.ts');
     const { code, stdout, stderr } = await startClient(process.env['KUBECONFIG'] as string, args, 900_000)
       .ended;
     if (code !== 0) throw new Error(`restow ${args[0]} exited with ${code}\n${stdout}${stderr}`);
-    return stdout + stderr;
+    return stdout;
   }
 
   async pods(namespace = 'default'): Promise<Pod[]> {
     return (await this.api.get<List<Pod>>(`/api/v1/namespaces/${namespace}/pods`)).items;
   }
+}
+
+/** Sends the host's requests to Services through one node's kube-proxy. */
+export function enterThrough(guest: number): void {
+  ip(`route replace ${SERVICES} via ${HOST}${guest}`);
 }
 
 export function isReady({ status }: { status?: Pod['status'] | Node['status'] }): boolean {

@@ -24,11 +24,16 @@ export interface Tally {
 }
 
 /** One request, without a retry. */
-function request(host: string, agent: Agent | false): Promise<string> {
+export function request(host: string, agent: Agent | false): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { host, port: 8080, agent, signal: AbortSignal.timeout(TIMEOUT_MS) };
     get(options, (response) => resolve(text(response))).on('error', reject);
   });
+}
+
+export async function addressOf(cluster: RealCluster, service: string): Promise<string> {
+  const { spec } = await cluster.api.get<Service>(`/api/v1/namespaces/default/services/${service}`);
+  return spec?.clusterIP as string;
 }
 
 export async function withRequests(
@@ -38,8 +43,7 @@ export async function withRequests(
 ): Promise<Tally[]> {
   const clients: { tally: Tally; address: string; agent: Agent | false }[] = [];
   for (const { name } of workloads) {
-    const { spec } = await cluster.api.get<Service>(`/api/v1/namespaces/default/services/${name}`);
-    const address = spec?.clusterIP as string;
+    const address = await addressOf(cluster, name);
     await until(`${name} answers`, () => request(address, false).then(Boolean, () => false));
     for (const connection of CONNECTIONS) {
       const tally = { workload: name, connection, sent: 0, errors: [], hosts: [] };

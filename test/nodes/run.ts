@@ -1,4 +1,5 @@
 /** `npm run suite -- nodes [--grep TEXT]`: Restow on real kubelets. See README.md. The last line is `N passed, N failed`. */
+
 import assert from 'node:assert/strict';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { readFlags } from '../../client/terminal/flags.ts';
@@ -8,7 +9,8 @@ import { testArchives, testAutomatic } from './chart.ts';
 import { RealCluster } from './cluster.ts';
 import { UNSAFE_SYSCTL } from './guest.ts';
 import { lostRequests, withRequests } from './requests.ts';
-import { clear, deploy, planDrain, settle, type Way, type Workload } from './workloads.ts';
+import { testRouting } from './routing.ts';
+import { clear, deploy, otherNode, planDrain, settle, type Way, type Workload } from './workloads.ts';
 
 const { values } = readFlags(process.argv.slice(2), { grep: { type: 'string', default: '.' } });
 const cases = new Cases(new RegExp(values.grep));
@@ -83,13 +85,33 @@ for (const way of WAYS)
 
 await test('plan and doctor name a workload that can lose requests', async () => {
   await deploy(cluster, [{ name: 'bare', hasProbe: false, preStopSeconds: 0 }, { name: 'web' }], 'node-1');
-  const { text } = await planDrain(cluster, 'node-1', 'adopt');
-  assert.match(text, /Caution +default\/bare: No readiness probe/);
+  const { risks } = JSON.parse(await cluster.restow('plan', '--drain', 'node-1', '-o', 'report'));
+  const unprotected = risks.find(({ code }: { code: string }) => code === 'unprotected');
+  assert.deepEqual(unprotected?.subjects, ['default/bare']);
   const { findings } = JSON.parse(await cluster.restow('doctor', '-o', 'json'));
   const hook = findings.find(({ code }: { code: string }) => code === 'no-prestop-hook');
   assert.deepEqual(hook?.objects, ['Workload default/bare']);
   return [];
 });
+
+await test('a single replica loses requests under kubectl drain, and none under restow drain', async () => {
+  const web = { name: 'web', startSeconds: 5 };
+  const drained = async (node: string, drain: () => Promise<unknown>) => {
+    await deploy(cluster, [web], node);
+    const tallies = await withRequests(cluster, [web], async () => {
+      await drain();
+      await settle(cluster, [web], otherNode(node));
+    });
+    for (const { connection, errors, sent } of tallies)
+      console.log(`${node}, ${connection} connections: ${errors.length} of ${sent} requests lost`);
+    return lostRequests(tallies);
+  };
+  assert.notDeepEqual(await drained('node-1', () => cluster.kubectl('drain node-1')), []);
+  return drained('node-2', () => cluster.restow('drain', 'node-2', '--yes'));
+});
+
+await test('requests split among replicas as the routing of their Service predicts', () =>
+  testRouting(cluster));
 
 await test('the chart runs the built image, and automatic mode frees a node', () => testAutomatic(cluster));
 await cases.run("the chart's image has the Dockerfile's settings, and valid archives", () =>

@@ -104,11 +104,11 @@ export async function clear(cluster: RealCluster): Promise<void> {
 /** Without a sweeper, `apply` moves pods by `adopt` and `evict`. With `--unguarded`, it uses `scale` and `recreate`. */
 export type Way = 'adopt' | 'scale';
 
-/** Plans to empty a node. @returns the plan's text, and a function that applies it */
+/** Plans to empty a node. @returns a function that applies the plan */
 export async function planDrain(cluster: RealCluster, node: string, way: Way) {
   const file = join(cluster.folder, 'plan.json');
+  await cluster.restow('plan', '--drain', node, '--allow-recreate', '--out', file);
   return {
-    text: await cluster.restow('plan', '--drain', node, '--allow-recreate', '--out', file),
     apply: () => cluster.restow('apply', file, '--yes', ...(way === 'scale' ? ['--unguarded'] : [])),
   };
 }
