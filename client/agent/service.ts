@@ -127,6 +127,7 @@ export class Service {
     const response = await fetch(`${this.#root}${path}`, {
       method,
       headers: {
+        'User-Agent': 'restow-agent',
         ...(key !== undefined && { Authorization: `Bearer ${key}` }),
         ...(packed && { 'Content-Encoding': 'gzip' }),
         ...(body && { 'Content-Type': 'application/json' }),

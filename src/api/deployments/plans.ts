@@ -2,7 +2,6 @@ import type { OpenAPIHono } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { latestQuestion, planDeployment } from '../../jobs/plan-deployment.ts';
 import type { InputErrors } from '../../model/input-error.ts';
-import type { Plan } from '../../model/plan.ts';
 import { deploymentPlan, listPlans } from '../../store/deployment-plans.ts';
 import { deploymentText } from '../../store/deployments.ts';
 import { drawId } from '../../store/draw-id.ts';
@@ -22,6 +21,7 @@ import {
   textHeader,
 } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
+import { forEarlierAgent, isEarlierAgent, withoutStart } from './agent-plan.ts';
 import { deploymentParams, findDeployment, nameOf } from './format.ts';
 import {
   DeploymentPlan,
@@ -124,22 +124,14 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       const { deployment, plan } = await findPlan(context);
       const json = await deploymentText(storeOf(context), deployment.id, plan.id);
       const shown = JSON.stringify(planShown(plan, deployment, service.now()));
-      return context.body(
-        json === null ? shown : `${shown.slice(0, -1)},"plan":${withoutStart(json)}}`,
-        200,
-        {
-          'Content-Type': 'application/json',
-        },
-      );
+      const readable = isEarlierAgent(context.req.header('User-Agent'), plan.state)
+        ? forEarlierAgent
+        : withoutStart;
+      return context.body(json === null ? shown : `${shown.slice(0, -1)},"plan":${readable(json)}}`, 200, {
+        'Content-Type': 'application/json',
+      });
     },
   );
-}
-
-/** Agents of earlier releases refuse a plan with an option that they do not know. Any other plan stays unparsed. */
-function withoutStart(json: string): string {
-  if (!json.includes('"from":{')) return json;
-  const plan: Plan = JSON.parse(json);
-  return JSON.stringify({ ...plan, options: { ...plan.options, from: undefined } });
 }
 
 async function postPlan(context: Context<AppEnv>, service: Service): Promise<Response> {
