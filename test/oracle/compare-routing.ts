@@ -2,6 +2,10 @@ import { indexSnapshot } from '../../src/model/check/indexed-snapshot.ts';
 import { startPlacement } from '../../src/model/check/placements.ts';
 import { endpointsFor } from '../../src/model/check/routing.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
+import { zoneOf } from '../../src/model/network/routes.ts';
+import { countsForHints, hintedEndpoints } from '../../src/model/network/topology-hints.ts';
+import { resourceUnits } from '../../src/model/quantity.ts';
+import type { Node } from '../../src/model/snapshot.ts';
 import { prepareCluster } from '../../src/planning/prepare.ts';
 import { type Random, random } from '../generate/random.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
@@ -49,7 +53,7 @@ export function* routingQuestions(seed: number, services: number, report: Report
         if (service.metadata.annotations && routing !== 'node-local')
           report.same(hasHints === (routing === 'zone-hints'), shown);
         if (isReassigned && routing === 'zone-hints')
-          report.means('a hint hands an endpoint to another zone');
+          report.same(agreesInNumber(snapshot.nodes, endpoints, reached), shown);
         else if (
           routing === 'same-node' &&
           endpoints.some((at) => indexed.network.zoneOfNode?.[at] === `n${at}`)
@@ -61,6 +65,26 @@ export function* routingQuestions(seed: number, services: number, report: Report
       },
     };
   }
+}
+
+/** The controller picks at random which endpoint it hands to another zone, and which of two equal zones gets it. */
+function agreesInNumber(
+  nodes: readonly Node[],
+  endpoints: readonly number[],
+  reached: Answer['reached'],
+): boolean {
+  const names = [...new Set(nodes.map(zoneOf))];
+  return [names, names.toReversed()].some((zones) => {
+    const zoneAt = (at: number) => zones.indexOf(zoneOf(nodes[at]));
+    const cpu = zones.map((zone) =>
+      nodes
+        .filter((each) => countsForHints(each) && zoneOf(each) === zone)
+        .reduce((sum, { allocatable }) => sum + Number(resourceUnits('cpu', allocatable['cpu'])), 0),
+    );
+    const own = new Map(Array.from(Map.groupBy(endpoints, zoneAt), ([zone, some]) => [zone, some.length]));
+    const served = hintedEndpoints(own, cpu);
+    return reached.every((some, at) => some.length === (served?.get(zoneAt(at)) ?? endpoints.length));
+  });
 }
 
 function drawService(draw: Random) {

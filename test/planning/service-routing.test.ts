@@ -115,6 +115,22 @@ test('a caller stays with its node-local callee, or the plan warns that it is un
   expect((await report(dump)).risks).toContainEqual(expect.objectContaining({ code: 'node-local' }));
 });
 
+test('a plan keeps a node whose removal would make the hints overload its zone', async () => {
+  const all = ['a', 'b', 'c'].flatMap((zone) => [1, 2, 3, 4].map((n) => `${zone}${n}`));
+  const pinned = statefulSet('db', ['a1', 'a2', ...all.slice(4)]);
+  const api = deployment(
+    'api',
+    all.filter((name) => !name.endsWith('1')),
+  );
+  const dump = file(list(nodes(all), api, pinned, service({}, AUTO)));
+  const emptied = async (...flags: string[]) =>
+    (await plan(dump, ...flags)).slots.flatMap((slot) => slot.emptied);
+  // With a fifth of the CPU, two replicas would serve the callers that three serve today.
+  expect(await emptied('--allow-overload')).toHaveLength(2);
+  expect(await emptied()).toHaveLength(1);
+  expect((await plan(dump)).status).toBe('feasible');
+});
+
 test('a plan that turns topology hints off says so', async () => {
   const risks = async (pinned: string[]) => {
     const objects = [

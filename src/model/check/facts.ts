@@ -33,6 +33,8 @@ export interface NodeFacts {
 export interface WorkloadFacts {
   /** Undefined where its replicas get even shares of the traffic. */
   readonly route?: LocalRoute | undefined;
+  /** Whether the route comes from topology hints. */
+  readonly isHinted?: boolean;
   /** namespace/name */
   readonly key: string;
   /** How its replicas move. */

@@ -220,6 +220,7 @@ function workloadFacts(
     restartGroup,
     restarts: workload.restarts,
     route: localRouteOf(workload),
+    isHinted: workload.routing === 'zone-hints',
     spot: workload.spot,
     nodeSelector: Object.entries(nodeSelector),
     nodeTerms: requiredTerms(workload),

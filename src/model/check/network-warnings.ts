@@ -1,6 +1,6 @@
 /** Warns of what a valid plan does to the application: to its calls, and to the load on its replicas. */
 import { zoneOf } from '../network/routes.ts';
-import { hasTopologyHints } from '../network/topology-hints.ts';
+import { countsForHints, hasTopologyHints } from '../network/topology-hints.ts';
 import { DEFAULT_LATENCY_FLOOR } from '../options/keep-latency.ts';
 import { milliseconds, type PlanNetwork } from '../plan/network.ts';
 import type { Warning } from '../plan.ts';
@@ -104,10 +104,7 @@ function changedHints({ workloads, nodes }: Snapshot, { plan, recomputed }: Chec
     ...slots.flatMap(({ emptied }) => emptied),
     ...returnable.map(({ node }) => node),
   ]).difference(used);
-  const counting = nodes.filter(
-    ({ ready, removableReason }) => ready !== false && removableReason !== 'control-plane',
-  );
-  const zones = [...Map.groupBy(counting, zoneOf)]
+  const zones = [...Map.groupBy(nodes.filter(countsForHints), zoneOf)]
     .sort(([a], [b]) => byName(a, b))
     .map(([, members]) => members);
   const [before, after] = [false, true].map((isAfter) =>

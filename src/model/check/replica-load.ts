@@ -14,7 +14,7 @@ const TOLERANCE = 1e-9;
 /**
  * Rule replica-load (option `keepLoad`), for workloads with local routing. After each slot, no replica has more than 1.2
  * times its even share of the load, or than the busiest had at the start, and no caller has lost its node-local callee.
- * Where no caller is known, replicas stay in their zones.
+ * Where no caller is known, or topology hints divide the load, replicas stay in their zones.
  */
 export function replicaLoad({ deployment, options, replay }: CheckContext): Violation[] {
   return options.keepLoad ? loadViolations(deployment, replay) : [];
@@ -47,10 +47,14 @@ function leftZones(
 ): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, start, to }): Violation[] => {
-      const { key, route, counts } = workloads[workload];
+      const { key, route, counts, isHinted } = workloads[workload];
       const isSingle = counts.length === 1 && counts[0].count === 1;
-      if (!route || isSingle || called.has(workload) || zoneOfNode[start] === zoneOfNode[to]) return [];
-      const message = `a replica of ${key} leaves zone ${zoneOfNode[start]}, although its traffic is routed locally and its callers are unknown`;
+      const isPredictable = called.has(workload) && !isHinted;
+      if (!route || isSingle || isPredictable || zoneOfNode[start] === zoneOfNode[to]) return [];
+      const why = isHinted
+        ? 'topology hints divide its load'
+        : 'its traffic is routed locally and its callers are unknown';
+      const message = `a replica of ${key} leaves zone ${zoneOfNode[start]}, although ${why}`;
       return [{ rule: 'replica-load', slot: index + 1, subject: key, excess: 'unknown', message }];
     }),
   );

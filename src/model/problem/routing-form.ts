@@ -19,12 +19,22 @@ export interface LoadLimit {
   readonly callers: readonly { readonly workload: number; readonly share: number }[];
 }
 
+/** The workloads behind topology hints, and what decides the zones' shares of their replicas. */
+export interface HintedRouting {
+  readonly workloads: readonly number[];
+  /** [node] */
+  readonly cpu: Float64Array;
+  /** 1 for a node that is in the cluster today, [node]. */
+  readonly exists: Uint8Array;
+}
+
 export interface LocalRouting {
   readonly zoneOfNode: Int32Array;
   readonly zoneOfLocation: Int32Array;
   /** Sorted by caller, then callee. */
   readonly limits: readonly LocalLimit[];
   readonly loads: readonly LoadLimit[];
-  /** Workloads whose callers are unknown, so that their replicas stay in their zones. */
+  /** Workloads whose replicas stay in their zones, because their callers are unknown or they have topology hints. */
   readonly zonal: ReadonlySet<number>;
+  readonly hints?: HintedRouting;
 }

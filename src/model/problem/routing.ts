@@ -1,11 +1,13 @@
 import { callRoutes, localRouteOf, zoneOf, zonesOfLocations } from '../network/routes.ts';
+import { countsForHints } from '../network/topology-hints.ts';
 import { defaultLimit } from '../options/keep-latency.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { resourceUnits } from '../quantity.ts';
+import { countsOf } from '../replicas/placement.ts';
 import { type Node, refKey, type Snapshot } from '../snapshot.ts';
 import type { RunningWorkload } from './groups.ts';
 import { locationsOf } from './latency.ts';
-import type { LoadLimit, LocalLimit, LocalRouting } from './routing-form.ts';
+import type { HintedRouting, LoadLimit, LocalLimit, LocalRouting } from './routing-form.ts';
 
 /** Undefined where no workload has a local route. */
 export function routingOf(
@@ -47,14 +49,32 @@ export function routingOf(
     return { callee: some[0].to, route: routes[some[0].to] as LoadLimit['route'], callers };
   });
   const called = new Set(calls.map(({ to }) => to));
+  const guarded = options.keepLoad ? [...routes.keys()].filter((w) => routes[w] && replicas[w] > 1) : [];
+  const hinted = guarded.filter((w) => running[w].workload.routing === 'zone-hints');
   const zones = zonesOfLocations(nodes);
   return {
     zoneOfNode: numbered(nodes.map(zoneOf)),
     zoneOfLocation: numbered(locationsOf(nodes).names.map((name) => zones.get(name) as string)),
     limits,
     loads,
-    zonal: new Set(
-      options.keepLoad ? routes.keys().filter((w) => routes[w] && replicas[w] > 1 && !called.has(w)) : [],
+    zonal: new Set([...guarded.filter((w) => !called.has(w)), ...hinted]),
+    ...(hinted.length > 0 && !options.makeRoom && { hints: hintsOf(hinted, nodes, running) }),
+  };
+}
+
+function hintsOf(
+  workloads: number[],
+  nodes: readonly Node[],
+  running: readonly RunningWorkload[],
+): HintedRouting {
+  const used = new Set(running.flatMap(({ workload }) => [...countsOf(workload).keys()]));
+  return {
+    workloads,
+    cpu: Float64Array.from(nodes, (node) =>
+      countsForHints(node) ? Number(resourceUnits('cpu', node.allocatable['cpu'] ?? 0)) : 0,
+    ),
+    exists: Uint8Array.from(nodes, ({ name, billedWhenEmpty }) =>
+      Number(billedWhenEmpty !== false || used.has(name)),
     ),
   };
 }
