@@ -110,6 +110,12 @@ test.each<Settings>([{}, { unpin: ['primary'] }])(
   },
 );
 
+test("an operator's primary blocks its node only as a primary", async () => {
+  const objects = database({ owner: OPERATOR, first: { labels: { app: 'db', role: 'primary' } } });
+  const { blockers } = await report(list(nodes, objects, consent), { ...EVICTABLE, steps: [] });
+  expect(blockers.map(({ cause }) => cause)).toEqual(['primary']);
+});
+
 test('--unpin empty-dir with --allow-recreate needs no further permission', async () => {
   const options = { ...LOOSE, allowRecreate: true };
   expect(await restartsPerSlot([...database(), consent], options, { unpin: ['empty-dir'] })).toEqual([2]);

@@ -167,5 +167,7 @@ function podHolds(snapshot: Snapshot, { options }: Plan): Hold[] {
 
 function causesOf(replica: Replica): string[] {
   const codes = pinCodesOf(replica);
+  // The other pins of a primary would be waived if it were not the primary.
+  if (codes.includes('primary')) return ['primary'];
   return codes.length > 0 ? codes : ['pinned'];
 }
