@@ -70,6 +70,11 @@ const LACKS = {
   minReadySeconds: 'must wait for a load balancer: externalTrafficPolicy is Local',
 };
 
+/** A catalog that offers a group nothing explains a small saving, so that note is a risk. */
+function isInformative({ code, cause }: ReportWarning): boolean {
+  return INFORMATIVE.has(code) && cause !== 'no-type-fits';
+}
+
 export function isSetback({ code }: Pick<ReportWarning, 'code'>): boolean {
   return SETBACKS.has(code);
 }
@@ -159,7 +164,7 @@ export function risksOf(
   );
   const relevant = ofMoved(warnings, plan).filter(
     (one) =>
-      !(INFORMATIVE.has(one.code) || REWORDED.has(one.code) || isProtectionWarning(one)) &&
+      !(isInformative(one) || REWORDED.has(one.code) || isProtectionWarning(one)) &&
       !(one.code === 'mesh-routing' && !plan.network) &&
       !(isManifestChange(one) || (OF_MOVES.has(one.code) && plan.slots.length === 0)),
   );

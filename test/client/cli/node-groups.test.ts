@@ -4,7 +4,7 @@ import { RESOURCES } from '../../../client/cluster/resources.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { groupChangeText } from '../../../src/planning/report/wording.ts';
-import { machine, requesting } from '../../kubernetes/machines.ts';
+import { machine, nodePool, requesting } from '../../kubernetes/machines.ts';
 import { controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { served } from '../served.ts';
 import { harness, NO_RESERVE, priced, TYPE } from './harness.ts';
@@ -121,6 +121,13 @@ test.each([
   };
   const dump = file(list(workers({ 'karpenter.sh/nodepool': 'main' }), apps(), pool));
   expect((await plan(dump, '--catalog', catalog, ...QUICK)).cost.after).toBe(cost);
+});
+
+test("the first screen says when a NodePool's limit excludes every type", async () => {
+  const full = nodePool([], { limits: { cpu: '1' } });
+  const dump = file(list(workers({ 'karpenter.sh/nodepool': 'main' }), apps(), full));
+  const { risks } = await report(dump, '--catalog', '--steps', 'none');
+  expect(risks?.map(({ cause }) => cause)).toContain('no-type-fits');
 });
 
 test('without any file, the report names smaller types and the groups to change', async () => {
