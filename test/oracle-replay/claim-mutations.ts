@@ -7,7 +7,7 @@ export interface Claim {
   value: string | number;
 }
 
-/** Fields that are unchecked, or part of the moves. */
+/** Fields that are unchecked, or part of the moves. The second replay does not compute `network`. */
 const SKIPPED =
   /^(slots\/\*\/moves|(inherited|unmet)\/\*\/message|strategy|binding|warnings|network|work|snapshotDigest|questionDigest|solverVersion)/;
 

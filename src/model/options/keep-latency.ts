@@ -7,7 +7,7 @@ export const DEFAULT_LATENCY_FLOOR = 1000;
 export const KeepLatency = z
   .boolean()
   .describe(
-    'No call without a latency limit gets slower than it is today, or than `latencyFloorMicroseconds` if that is more. Default false.',
+    'No call without a latency limit gets slower than it is today, or than `latencyFloorMicroseconds` if that is more. Default false, unless that floor is given.',
   );
 
 export const LatencyFloor = Microseconds.describe(
@@ -21,5 +21,6 @@ export interface LatencyOptions {
 
 /** The limit of the calls that state none. The rule `latency` lets replicas that start beyond it stay as far apart. */
 export function defaultLimit({ keepLatency, latencyFloorMicroseconds }: LatencyOptions): number | undefined {
-  return keepLatency ? (latencyFloorMicroseconds ?? DEFAULT_LATENCY_FLOOR) : undefined;
+  const isOn = keepLatency ?? latencyFloorMicroseconds !== undefined;
+  return isOn ? (latencyFloorMicroseconds ?? DEFAULT_LATENCY_FLOOR) : undefined;
 }

@@ -64,7 +64,7 @@ const NAMED_FLAGS = {
   'latency-floor': option(
     'latencyFloorMicroseconds',
     'MICROSECONDS',
-    'with --keep-latency: the latency that any call may reach (default: 1000)',
+    'the latency that any call may reach; implies --keep-latency (default: 1000)',
   ),
   'allow-overload': toggle('keepLoad', false, 'ignore the load that local routing puts on single replicas'),
   'work-limit': option('workLimit', 'N', 'maximum work units, 1 to 3 microseconds each'),

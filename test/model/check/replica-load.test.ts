@@ -106,6 +106,13 @@ describe('calls with a local route', () => {
     });
   });
 
+  test('a plan that misstates what it does to calls is refused', () => {
+    const { network } = checked(limited()).effects?.() ?? {};
+    const wrong = network && { ...network, meanRoundTripMicroseconds: { before: 0, after: 7 } };
+    expect(broken('claims', limited(), { slots: [], network })).toEqual([]);
+    expect(broken('claims', limited(), { slots: [], network: wrong })).toHaveLength(1);
+  });
+
   test('a stated reach wins', () => {
     expect(broken('latency', limited({ reach: 'nearest' }), planOf(['web-0 a1>b1']))).toEqual([]);
     expect(checked(limited({ reach: 'all' })).inherited).toMatchObject([{ rule: 'latency' }]);
@@ -123,6 +130,11 @@ describe('keepLatency', () => {
   const snapshot = routed(undefined, { a1: 1, c1: 1 }, { a1: 1 });
   const slower = (move: string, options = {}) =>
     broken('latency', snapshot, planOf([move]), { keepLatency: true, ...options });
+
+  test('a floor turns the option on, unless that is set to false', () => {
+    expect(slower('web-0 a1>b1', { keepLatency: undefined, latencyFloorMicroseconds: 999 })).toHaveLength(1);
+    expect(slower('web-0 a1>b1', { keepLatency: false, latencyFloorMicroseconds: 999 })).toEqual([]);
+  });
 
   test('a call may reach the floor', () => {
     expect(slower('web-0 a1>b1')).toEqual([]);
