@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.3.0+f2986d4689a3';
+export const SOLVER_VERSION = '0.4.0+2d830b58bdfd';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.3.0+5d967bc867db';
+export const CONVERTER_VERSION = '0.4.0+651da2086548';
