@@ -2,7 +2,9 @@
  * `npm run test:all [-- SUITE…]` runs every suite on a seeded sample, as CI does; `npm run test:long` runs the full
  * counts. Any other argument goes to vitest alone. The last line is `N passed, N failed`, in test cases.
  */
+
 import { spawn } from 'node:child_process';
+import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
@@ -31,7 +33,7 @@ const SHARING = [
   'test:sdk',
   'test:generators',
 ];
-/** These write nothing that a concurrent suite reads. The last two have no time-out, and use any idle core. */
+/** These write nothing that a concurrent suite reads. */
 const INDEPENDENT = [
   'test:api',
   'suite weeks',
@@ -39,18 +41,17 @@ const INDEPENDENT = [
   'test:clients',
   'test:compatible',
   'suite patches',
-  'test:oracle',
-  'test:brute',
-  'test:fuzz',
 ];
-/** Runs alone and last, because CI builds its programs meanwhile. */
+/** Runs last, because CI builds its programs meanwhile. */
 const LAST = ['test:cluster'];
-const SUITES = [...ALONE, ...SHARING, ...INDEPENDENT, ...LAST];
+/** These have no time-out. They run at the lowest priority beside the last suite, which mostly waits. */
+const BACKGROUND = ['test:brute', 'test:fuzz', 'test:oracle'];
+const SUITES = [...ALONE, ...SHARING, ...INDEPENDENT, ...BACKGROUND, ...LAST];
 /** The parallel jobs of the workflow for pull requests. `group:user` has the rest, so no suite is left out. */
 const GROUPS: Record<string, string[]> = {
   'group:unit': ['check', 'test'],
   'group:properties': ['test:properties', 'test:rules'],
-  'group:solver': ['test:brute', 'test:fuzz', 'test:oracle'],
+  'group:solver': BACKGROUND,
   'group:service': ['suite postgres', 'test:api', 'test:faults', 'test:serve', 'test:compatible'],
   'group:clients': ['test:clients', 'test:generators', 'test:sdk', 'suite languages'],
   'group:cluster': LAST,
@@ -116,6 +117,8 @@ async function run(suite: string, args: readonly string[], isConcurrent = false)
     env: { ...process.env, ...(isLong && { RESTOW_LONG: '1' }) },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
+  if (child.pid && isConcurrent && BACKGROUND.includes(suite))
+    setPriority(child.pid, constants.priority.PRIORITY_LOW);
   let output = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => print(text, process.stderr));
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -165,7 +168,7 @@ else {
     drain(chosen(SHARING), true).then(() => drain(independent, true)),
     drain(independent, true),
   ]);
-  await drain(chosen(LAST));
+  await Promise.all([drain(chosen(LAST), true), drain(chosen(BACKGROUND), true)]);
 }
 
 if (results.length > 1) for (const failure of failures) console.log(failure);
