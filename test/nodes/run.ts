@@ -94,20 +94,23 @@ await test('plan and doctor name a workload that can lose requests', async () =>
   return [];
 });
 
-await test('a single replica loses requests under kubectl drain, and none under restow drain', async () => {
-  const web = { name: 'web', startSeconds: 5 };
-  const drained = async (node: string, drain: () => Promise<unknown>) => {
-    await deploy(cluster, [web], node);
-    const tallies = await withRequests(cluster, [web], async () => {
+await test('single replicas lose no request under restow drain', async () => {
+  // Under kubectl, the preStop sleep of ten seconds can cover the start of the first, but not of the second.
+  const workloads = [5, 30].map((startSeconds) => ({ name: `starts-in-${startSeconds}s`, startSeconds }));
+  const drained = async (program: string, node: string, drain: () => Promise<unknown>) => {
+    await deploy(cluster, workloads, node);
+    const tallies = await withRequests(cluster, workloads, async () => {
       await drain();
-      await settle(cluster, [web], otherNode(node));
+      await settle(cluster, workloads, otherNode(node));
     });
-    for (const { connection, errors, sent } of tallies)
-      console.log(`${node}, ${connection} connections: ${errors.length} of ${sent} requests lost`);
+    for (const { workload, connection, errors, sent } of tallies)
+      console.log(
+        `${program} drain, ${workload}, ${connection} connections: ${errors.length} of ${sent} lost`,
+      );
     return lostRequests(tallies);
   };
-  assert.notDeepEqual(await drained('node-1', () => cluster.kubectl('drain node-1')), []);
-  return drained('node-2', () => cluster.restow('drain', 'node-2', '--yes'));
+  assert.notDeepEqual(await drained('kubectl', 'node-1', () => cluster.kubectl('drain node-1')), []);
+  return drained('restow', 'node-2', () => cluster.restow('drain', 'node-2', '--yes'));
 });
 
 await test('requests split among replicas as the routing of their Service predicts', () =>
