@@ -1,7 +1,9 @@
 /** The further searches of a report on several threads. The report is the one that a single thread writes. */
+
 import { availableParallelism } from 'node:os';
 import { createSolverPool } from '../../server/solver-pool.ts';
 import { withDefaults } from '../../src/model/options/defaults.ts';
+import { keepsAllNodes } from '../../src/model/options/node-choice.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { totalReplicas } from '../../src/model/replicas/placement.ts';
 import { memoized } from '../../src/model/values/memoized.ts';
@@ -33,7 +35,8 @@ export async function localReport(
     process.availableMemory(),
   ),
 ): Promise<Report> {
-  if (threads === 1 || first.plan.options.makeRoom) return completeReport(first, (each) => planValid(each));
+  if (threads === 1 || keepsAllNodes(first.plan.options))
+    return completeReport(first, (each) => planValid(each));
   const pool = createSolverPool(threads);
   const start = memoized((json: string) => {
     const { snapshot, options }: PlanRequest = JSON.parse(json);

@@ -12,7 +12,8 @@ export function remarkOnEarlier(
   { request: { snapshot }, plan }: Solved,
   from: string | undefined,
 ): string | undefined {
-  const { strategy, repair, makeRoom } = plan.options;
+  const { strategy, repair, makeRoom, rebalance } = plan.options;
+  if (rebalance) return '--from has no effect with --rebalance.';
   if (strategy !== 'auto' || repair || makeRoom)
     return '--from has no effect with --repair, --make-room or another strategy than auto.';
   const earlier = from === undefined ? undefined : earlierPlanIn(from);

@@ -1,5 +1,6 @@
 /** A report on one screen: the bill and the saving, what the plan does and risks, and what else is possible. */
 
+import { keepsAllNodes } from '../../src/model/options/node-choice.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { savingText } from '../../src/planning/report/advice.ts';
@@ -84,8 +85,7 @@ export function screenTop(report: Report, width: number, room = SCREEN_LINES): S
   const warnings = shown.map(({ source, message }) =>
     wrapped(message, width, '  ! ').map((text): ScreenLine => ({ text, isOfInput: source === 'input' })),
   );
-  const left =
-    room - lines.length - others.length - (plan.options.makeRoom || plan.options.evacuate ? 2 : ADVICE_LINES);
+  const left = room - lines.length - others.length - (keepsAllNodes(plan.options) ? 2 : ADVICE_LINES);
   const rest = (count: number): ScreenLine => ({ text: `  ! ${counted(count, 'more warnings')}: -o wide` });
   const moves = plan.slots
     .flatMap((slot) => slot.moves)
@@ -115,6 +115,7 @@ function factsOf(report: Report, width: number): string[] {
   const action = actionText(report, width);
   const isSaving =
     action !== '' &&
+    !plan.options.rebalance &&
     !plan.violations?.length &&
     (roomHeadline(report) ?? drainHeadline(report)) === undefined;
   const isPartial = report.risks?.some(({ code }) => code === 'no-price');
@@ -233,7 +234,7 @@ function requestedInVain({ steps }: Report): string[] {
 /** The blocker that could free the most and that no step lifts. Without one, why no single remedy helps. */
 function blockerLines(report: Report, width: number, room: number): string[] {
   const { blockers, steps, plan, nodesToRemove: removed } = report;
-  if (plan.options.makeRoom || plan.options.evacuate) return [];
+  if (keepsAllNodes(plan.options)) return [];
   const isLifted = (cause: string): boolean =>
     cause === 'recreate' || steps.some(({ options }) => options.unpin?.includes(cause));
   const [best] = blockers

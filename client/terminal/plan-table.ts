@@ -113,7 +113,7 @@ function optionsOf({ options, bill }: Plan): string {
     objective.kind === 'weighted'
       ? `${[price, ...others].join(' + ')} + ${objective.alpha} x (moves + slots)`
       : [price, ...others, 'moves', 'slots'].join(', then ');
-  return `minimize ${minimised}; at most ${counted(maxMoves, 'moves')} in ${counted(maxSlots, 'slots')}; latency in ${latencyIn}`;
+  return `minimize ${options.rebalance ? 'missed limits, then uneven spreads, then moves' : minimised}; at most ${counted(maxMoves, 'moves')} in ${counted(maxSlots, 'slots')}; latency in ${latencyIn}`;
 }
 
 function slots({ slots, cost }: Plan): string[] {

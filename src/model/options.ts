@@ -4,6 +4,7 @@ import { choices, type ResolvedChoices, resolveChoices } from './options/choices
 import { withComparableGap } from './options/from.ts';
 import { Gap, resolveGap } from './options/gap.ts';
 import { withoutPlaceholders } from './options/placeholders.ts';
+import { SAVING_OPTIONS, unopenedNodes } from './options/rebalance.ts';
 import { mayShrink, separatePools } from './options/separate-pools.ts';
 import { Steps } from './options/steps.ts';
 import { Exclusion, Inclusion, type ResolvedExclusion, resolveExclusion } from './options/taking-part.ts';
@@ -172,9 +173,21 @@ export function defaultAlpha(
   return formatMoney((percent / step) * step);
 }
 
+/** A plan that rebalances removes no node and opens none. The checker holds it to that through `keep` and `exclude`. */
+function onSameNodes(snapshot: Snapshot, options: Options): Options {
+  const unopened = new Set(unopenedNodes(snapshot));
+  return {
+    ...Object.fromEntries(Object.entries(options).filter(([name]) => !SAVING_OPTIONS.includes(name))),
+    objective: { kind: 'lexicographic' },
+    keep: { nodes: snapshot.nodes.map(({ name }) => name).filter((name) => !unopened.has(name)) },
+    exclude: { ...options.exclude, nodes: [...unopened.union(new Set(options.exclude?.nodes))] },
+  };
+}
+
 /** Fills in defaults, and clamps limits that the snapshot cannot reach. */
-export function resolveOptions(given: Snapshot, options: Options): ResolvedOptions {
-  const snapshot = withoutPlaceholders(given, options.ignorePriorityBelow);
+export function resolveOptions(given: Snapshot, asked: Options): ResolvedOptions {
+  const snapshot = withoutPlaceholders(given, asked.ignorePriorityBelow);
+  const options = asked.rebalance ? onSameNodes(snapshot, asked) : asked;
   const exclude = resolveExclusion(snapshot, options);
   const allowRecreate = options.allowRecreate ?? false;
   const mayMove = { exclude, allowRecreate, restarts: options.restarts };

@@ -9,6 +9,7 @@ import { field } from './input/readable.ts';
 import {
   contradictions,
   impossibleEvacuation,
+  impossibleRebalance,
   tooSmallPools,
   unknownResources,
 } from './input/senseless-options.ts';
@@ -94,6 +95,7 @@ export function choiceErrors(
     openedTwice,
     contradictions,
     impossibleEvacuation,
+    impossibleRebalance,
     unknownResources,
     tooSmallPools,
     targetWithStrategy,

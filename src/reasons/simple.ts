@@ -133,6 +133,7 @@ class FinalPlacement {
       (this.#plan.options.makeRoom && 'a plan that makes room removes no node') ||
       (removable === false && (RETAINED[removableReason ?? ''] ?? 'it is marked as not removable')) ||
       (this.#protected.has(name) && 'it looks empty only because the dump lacks pods') ||
+      (this.#plan.options.rebalance && 'a plan that rebalances removes no node') ||
       (this.#plan.options.evacuate && 'an evacuation removes no node') ||
       (this.#kept.has(name) && !this.#bindingPool(name) && 'the option keep lists it') ||
       (this.#excluded.has(name) && !this.#kept.has(name) && 'it is excluded from planning') ||

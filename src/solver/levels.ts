@@ -2,7 +2,9 @@
  * The objective, equation (2) of the paper: the score of a schedule, the comparison of two scores, and lower bounds
  * that need no search. The weighted objective has one level. The lexicographic one has several, compared in order.
  */
+
 import { type Problem, released, type Schedule } from '../model/problem.ts';
+import { Faults, leastFaults } from './balance/faults.ts';
 import { leastBill, linearBill } from './bill/linear-bill.ts';
 import { NodeBill } from './bill/node-bill.ts';
 import { TrafficCosts } from './bill/traffic-costs.ts';
@@ -21,6 +23,8 @@ export interface Score {
   communication: number;
   /** The part of `communication` that is billed; absent without traffic prices. */
   traffic?: number;
+  /** With `rebalance`: the faults of the final placement, in the order of `FAULTS`. */
+  faults?: readonly number[];
   moves: number;
   slots: number;
 }
@@ -47,6 +51,7 @@ export function evaluate(problem: Problem, schedule: Schedule, spare: readonly n
     price: new NodeBill(problem, hosted).total + surcharges,
     preferences: preferencesAfter(problem, schedule),
     ...(communication ? new TrafficCosts(problem, communication, schedule).terms : { communication: 0 }),
+    ...(problem.rebalance && { faults: new Faults(problem, schedule).counts }),
     moves,
     slots,
   };
@@ -57,9 +62,12 @@ export function evaluate(problem: Problem, schedule: Schedule, spare: readonly n
  *
  *    weighted:       [price + preferences + communication + α (moves + slots)]
  *    lexicographic:  [price + traffic, preferences, delay, moves, slots], without unpriced preferences or delay
+ *    rebalance:      [each kind of fault, moves]
  */
 export function levelsOf(problem: Problem, score: Score): number[] {
-  const { price, preferences, communication, traffic = 0, moves, slots } = score;
+  const { price, preferences, communication, traffic = 0, moves, slots, faults } = score;
+  // An infinite price stands for a broken reserve.
+  if (faults) return [...faults, moves].map((count) => (Number.isFinite(price) ? count : price));
   if (problem.objective === 'weighted')
     return [price + preferences + communication + problem.alpha * (moves + slots)];
   return [
@@ -114,6 +122,7 @@ export function leastScore(problem: Problem): Score {
     price: priceBound(problem),
     preferences: leastPreferences(problem),
     ...leastOfCalls(problem),
+    ...(problem.rebalance && { faults: leastFaults(problem).counts }),
     moves: 0,
     slots: 0,
   };

@@ -29,7 +29,7 @@ export function shortfallWarnings(
 ): Warning[] {
   const { strategy, schedule, bounds, proved, stoppedBy } = outcome;
   const ending = ENDINGS[strategy];
-  if (proved || !(ending || (strategy === 'auto' && schedule.length === 0))) return [];
+  if (proved || problem.rebalance || !(ending || (strategy === 'auto' && schedule.length === 0))) return [];
   const [value] = levelsOf(problem, scoreOf(problem, schedule));
   const gap = (value - bounds[0]) / value;
   if (!ending)

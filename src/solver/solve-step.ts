@@ -56,7 +56,8 @@ async function stepUnchecked(prepared: Prepared, engine: Engine, before?: Run, u
   const { problem, resolved, strategy } = prepared;
   const { workLimit } = resolved;
   const isFasterThanHeuristic = strategy.pausesAnywhere && problem.groups > MANY_GROUPS;
-  const needsFirstPlan = strategy !== heuristic && !strategy.breaksRules && !resolved.makeRoom;
+  const needsFirstPlan =
+    strategy !== heuristic && !strategy.breaksRules && !resolved.makeRoom && !resolved.rebalance;
   if (!before && needsFirstPlan && !isFasterThanHeuristic) {
     const { plan, run } = await firstPlan(prepared, engine);
     return {

@@ -1,6 +1,6 @@
 import type { STRATEGY_CHOICES } from '../model/options.ts';
 import type { Problem } from '../model/problem.ts';
-import { pipeline } from './auto/pipeline.ts';
+import { pipeline, rebalancing } from './auto/pipeline.ts';
 import { withSmallerCatalogFirst } from './auto/smaller-catalog.ts';
 import { recreate } from './baselines/recreate.ts';
 import { rollingUpdate } from './baselines/rolling-update.ts';
@@ -41,7 +41,7 @@ const BY_NAME: Record<Exclude<(typeof STRATEGY_CHOICES)[number], 'auto'>, Strate
 export const STRATEGIES: readonly Strategy[] = Object.values(BY_NAME);
 
 export function strategyFor(choice: (typeof STRATEGY_CHOICES)[number], problem?: Problem): Strategy {
-  if (choice === 'auto') return pipeline;
+  if (choice === 'auto') return problem?.rebalance ? rebalancing : pipeline;
   const strategy = BY_NAME[choice];
   const needsHelp = problem?.ceilings?.length && [search, exact, ilp].includes(strategy);
   return needsHelp ? withSmallerCatalogFirst(strategy) : strategy;

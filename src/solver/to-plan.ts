@@ -7,6 +7,7 @@ import type { BeforeAndAfter } from '../model/bill/format.ts';
 import { inForce } from '../model/options/in-force.ts';
 import { forbiddenRestarts } from '../model/options/restarts.ts';
 import type { ResolvedOptions } from '../model/options.ts';
+import { FAULTS, type FaultCounts } from '../model/plan/objective.ts';
 import { trafficField } from '../model/plan/traffic.ts';
 import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
@@ -110,6 +111,7 @@ export function toPlan(
         communication: change((one) => one.communication - (one.traffic ?? 0)),
       }),
       ...(problem.communication?.billed && { traffic: change(({ traffic = 0 }) => traffic) }),
+      ...faultsField(start, score),
       levels,
     },
     downtime: slots.reduce((sum, { downtime }) => sum + downtime, 0),
@@ -131,6 +133,12 @@ export function toPlan(
     work: outcome.work,
     ...identity,
   };
+}
+
+function faultsField({ faults: before }: Score, { faults: after }: Score): { faults?: FaultCounts } {
+  if (!before || !after) return {};
+  const counts = FAULTS.map((name, level) => [name, { before: before[level], after: after[level] }]);
+  return { faults: Object.fromEntries(counts) };
 }
 
 function unmetDemands(

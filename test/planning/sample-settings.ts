@@ -62,6 +62,7 @@ export const SAMPLE_SETTINGS: Record<keyof PlanningSettings, Sample> = {
   drain: structure({ nodes: ['c'] }, '--drain', 'c'),
   evacuate: structure({ nodes: ['c'] }, '--evacuate', 'c'),
   repair: on('--repair'),
+  rebalance: on('--rebalance'),
   makeRoom: on('--make-room'),
   keepRoom: on('--ignore-pending', false),
   headroom: { value: { cpu: '10%' }, text: 'cpu=10%', flags: ['--headroom', 'cpu=10%'] },

@@ -115,7 +115,7 @@ function possibleSaving(row: OverviewRow, currency: string): string | undefined 
   const isOver = row.planState === 'applied' || row.planState === 'failed';
   if (isOver || row.planSummary === null || row.planSnapshot !== row.snapshot) return undefined;
   const best: Best = JSON.parse(row.planSummary);
-  // Only the objective of `makeRoom` ends with the moves.
+  // Only the objectives of `makeRoom` and `rebalance` end with the moves.
   const makesRoom = best.objective.levels.at(-1)?.name === 'moves';
   const { saved } = wholeBillOf(best);
   return best.cost.currency !== currency || makesRoom || saved.startsWith('-') ? undefined : saved;

@@ -38,7 +38,7 @@ function unkeptWeight(indexed: IndexedSnapshot, placed: readonly Placed[]): numb
 }
 
 /** Preferred node affinity (plugin NodeAffinity), and taints `PreferNoSchedule` (TaintToleration). */
-function nodeWeight({ nodes, workloads }: IndexedSnapshot, workload: number, node: number): number {
+export function nodeWeight({ nodes, workloads }: IndexedSnapshot, workload: number, node: number): number {
   const { preferredNodes, tolerations } = workloads[workload];
   const missed = preferredNodes.filter(({ preference }) => !matchesAnyTerm([preference], nodes[node]));
   return missed.reduce(

@@ -1,4 +1,5 @@
 import { MOST_LOAD } from '../network/routing.ts';
+import { keepsLoadOf } from '../options/rebalance.ts';
 import { memoized } from '../values/memoized.ts';
 import type { Violation } from '../violation.ts';
 import type { CallFacts } from './call-facts.ts';
@@ -17,19 +18,24 @@ const TOLERANCE = 1e-9;
  * Where no caller is known, or topology hints divide the load, replicas stay in their zones.
  */
 export function replicaLoad({ deployment, options, replay }: CheckContext): Violation[] {
-  return options.keepLoad ? loadViolations(deployment, replay) : [];
+  return loadViolations(deployment, replay, options);
 }
 
-export function loadViolations(indexed: IndexedSnapshot, replay: Replay): Violation[] {
+export function loadViolations(
+  indexed: IndexedSnapshot,
+  replay: Replay,
+  options: Parameters<typeof keepsLoadOf>[1] = { keepLoad: true },
+): Violation[] {
   const { workloads, allCalls = [], network } = indexed;
   const { zoneOfNode = [] } = network;
-  if (!workloads.some(({ route }) => route)) return [];
-  const calls = allCalls.filter(({ to }) => workloads[to].route);
+  const guarded = new Set(workloads.keys().filter((w) => keepsLoadOf(workloads[w].route, options)));
+  if (guarded.size === 0) return [];
+  const calls = allCalls.filter(({ to }) => guarded.has(to));
   const isZonal = ({ to }: CallFacts): boolean => workloads[to].route === 'same-zone';
   // Under zone routing, one node stands for its whole zone.
   const standIn = new Map(zoneOfNode.map((zone, node) => [zone, node]));
   return [
-    ...leftZones(indexed, replay, new Set(calls.map(({ to }) => to))),
+    ...leftZones(indexed, replay, guarded, new Set(calls.map(({ to }) => to))),
     ...overloads(indexed, replay, calls.filter(isZonal), (node) => standIn.get(zoneOfNode[node]) as number),
     ...overloads(
       indexed,
@@ -43,14 +49,16 @@ export function loadViolations(indexed: IndexedSnapshot, replay: Replay): Violat
 function leftZones(
   { workloads, network: { zoneOfNode = [] } }: IndexedSnapshot,
   replay: Replay,
+  guarded: ReadonlySet<number>,
   called: ReadonlySet<number>,
 ): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, start, to }): Violation[] => {
-      const { key, route, counts, isHinted } = workloads[workload];
+      const { key, counts, isHinted } = workloads[workload];
       const isSingle = counts.length === 1 && counts[0].count === 1;
       const isPredictable = called.has(workload) && !isHinted;
-      if (!route || isSingle || isPredictable || zoneOfNode[start] === zoneOfNode[to]) return [];
+      if (!guarded.has(workload) || isSingle || isPredictable || zoneOfNode[start] === zoneOfNode[to])
+        return [];
       const why = isHinted
         ? 'topology hints divide its load'
         : 'its traffic is routed locally and its callers are unknown';

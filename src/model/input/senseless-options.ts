@@ -85,6 +85,25 @@ export function impossibleEvacuation(options: Options, errors: ErrorList, snapsh
     errors.add([option], 'contradiction', () => 'cannot be combined with "evacuate"');
 }
 
+/** Only `auto` knows the objective of `rebalance`, which answers no other question. */
+export function impossibleRebalance(options: Options, errors: ErrorList): void {
+  const { rebalance, drain, evacuate, repair, makeRoom, target, strategy = 'auto' } = options;
+  const rivals = {
+    drain: drain?.nodes.length,
+    evacuate,
+    repair,
+    makeRoom,
+    target,
+    strategy: strategy !== 'auto',
+  };
+  for (const [option] of Object.entries(rivals).filter(([, isSet]) => rebalance && isSet))
+    errors.add(
+      [option],
+      'contradiction',
+      () => 'cannot be combined with "rebalance", which has its own objective',
+    );
+}
+
 /** `pods` is a valid resource even if no node limits it. */
 const ALWAYS_KNOWN = 'pods';
 

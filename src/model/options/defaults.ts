@@ -48,7 +48,7 @@ function yieldingToDrain(snapshot: Snapshot, given: Options, options: Options): 
 function withAllDefaults(snapshot: Snapshot, given: Options): Options {
   const { workloads } = snapshot;
   const defaults = defaultsFor(snapshot, given);
-  const isRouted = !given.target && workloads.some(({ routing }) => routing);
+  const isRouted = !given.target && !given.rebalance && workloads.some(({ routing }) => routing);
   const hasMajorities = !given.target && given.keepSpread !== false && replicatedGroups(snapshot).length > 0;
   const options = {
     ...given,
@@ -87,8 +87,9 @@ function withAllDefaults(snapshot: Snapshot, given: Options): Options {
   };
 }
 
-/** An evacuation removes no node, so it needs none of the defaults that limit removals. */
-function defaultsFor({ defaults }: Snapshot, { evacuate }: Options): Snapshot['defaults'] {
+/** `evacuate` and `rebalance` remove no node, so they need none of the defaults that limit removals. */
+function defaultsFor({ defaults }: Snapshot, { evacuate, rebalance }: Options): Snapshot['defaults'] {
+  if (defaults && rebalance) return { ...defaults, pools: [] };
   return defaults && evacuate
     ? { ...defaults, pools: [], gpuHeadroom: undefined, keepRoom: undefined }
     : defaults;

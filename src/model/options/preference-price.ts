@@ -11,11 +11,13 @@ export function resolvePreferencePrice(price: string | number | undefined): stri
   return units > 0n ? formatMoney(units) : undefined;
 }
 
-/** Whether the options give preferences a price. */
+/** Whether the options make preferences part of the objective. */
 export function weighsPreferences({
   preferencePrice,
+  rebalance,
 }: {
   preferencePrice?: string | number | undefined;
+  rebalance?: boolean | undefined;
 }): boolean {
-  return resolvePreferencePrice(preferencePrice) !== undefined;
+  return rebalance === true || resolvePreferencePrice(preferencePrice) !== undefined;
 }

@@ -10,6 +10,7 @@ import { ResolvedNodes } from './node-choice.ts';
 import { Openable } from './openable.ts';
 import { IgnorePriorityBelow } from './placeholders.ts';
 import { Pools } from './pools.ts';
+import { Rebalance } from './rebalance.ts';
 import { Repair } from './repair.ts';
 import { ReserveParts } from './reserve.ts';
 import { KeepRoom, MakeRoom } from './room.ts';
@@ -49,6 +50,7 @@ export const ResolvedOptionsEcho = z
     drain: ResolvedNodes.optional(),
     evacuate: ResolvedNodes.optional(),
     repair: Repair.optional(),
+    rebalance: Rebalance.optional(),
     makeRoom: MakeRoom.optional(),
     keepRoom: KeepRoom.optional(),
     headroom: Headroom.optional(),

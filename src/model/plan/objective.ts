@@ -27,6 +27,26 @@ export function priceLevel<T extends { readonly name?: string }>(levels: readonl
   return levels.find(({ name }) => name !== 'unmet');
 }
 
+const CountChange = z.strictObject({ before: z.int(), after: z.int() }).meta({ id: 'CountChange' });
+
+export const FaultCounts = z
+  .strictObject({
+    missedLimits: CountChange,
+    skewed: CountChange,
+    sharingZone: CountChange,
+    sharingNode: CountChange,
+  })
+  .meta({
+    id: 'FaultCounts',
+    description:
+      'With `rebalance`: the missed latency limits, and the replicas that would have to move to meet the spread constraints, to even out zones, and to even out nodes.',
+  });
+export type FaultCounts = z.infer<typeof FaultCounts>;
+
+/** The level of each fault in the objective of `rebalance`. */
+export const FAULT = { missedLimits: 0, skewed: 1, sharingZone: 2, sharingNode: 3 } as const;
+export const FAULTS = Object.keys(FAULT) as (keyof FaultCounts)[];
+
 export const Score = z
   .strictObject({
     moves: z.int(),
@@ -52,10 +72,11 @@ export const Score = z
     traffic: BeforeAndAfter.optional().describe(
       'The traffic charges of `bill` as the levels count them: rounded down for each pair of replicas.',
     ),
+    faults: FaultCounts.optional(),
     levels: z
       .array(Level)
       .describe(
-        'One level for `weighted`. For `lexicographic`: price (the bill), preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet. `makeRoom` has `unmet` (pods without a place), the cost of any new nodes and moves, and `moves`. With `keepRoom`, the price includes `room.nodes`, and the bounds hold for plans that start the same pods.',
+        'One level for `weighted`. For `lexicographic`: price (the bill), preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet. `makeRoom` has `unmet` (pods without a place), the cost of any new nodes and moves, and `moves`. `rebalance` has one `unmet` for each of `faults`, in their order, and `moves`. With `keepRoom`, the price includes `room.nodes`, and the bounds hold for plans that start the same pods.',
       ),
   })
   .meta({ id: 'Score' });

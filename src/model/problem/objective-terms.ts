@@ -85,3 +85,11 @@ export interface Repair {
   /** The total number of faults. */
   readonly most: number;
 }
+
+/** For `rebalance`: the domains should differ by at most `maxSkew` replicas of the counted workloads. */
+export interface EvenSpread extends Topology {
+  /** Its level in the objective, from `FAULT`. */
+  readonly fault: number;
+  readonly counted: readonly number[];
+  readonly maxSkew: number;
+}

@@ -6,6 +6,7 @@ import type { CostScale } from '../values/scale.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import type { Preferences } from './objective-terms.ts';
 import { podPreferencesOf } from './pod-preferences.ts';
+import type { JudgedNode } from './repair.ts';
 
 /** Undefined if preferences have no price. @param moneyUnit 10⁻¹² of the currency in one money unit */
 export function preferencesOf(
@@ -30,14 +31,9 @@ export function preferencesOf(
     if (known.has(index)) continue;
     known.add(index);
     const { workload } = running[groupWorkload[group]];
-    const terms = preferredTerms(workload);
     const keys = preferredKeys(workload);
     for (const [n, node] of placed.entries()) {
-      const missed = terms.filter(({ preference }) => !matchesAnyTerm([preference], node));
-      const weight = missed.reduce(
-        (sum, term) => sum + term.weight,
-        FULL_WEIGHT * unwelcoming(node.taints, workload.tolerations ?? []),
-      );
+      const weight = missedWeight(workload, node);
       const homeless = keys.filter(({ key }) => topologyValue(node, key) === undefined);
       places[index * nodes.length + n] = price * homeless.reduce((sum, one) => sum + one.weight, weight);
     }
@@ -47,6 +43,15 @@ export function preferencesOf(
     pods: podPreferencesOf(nodes, running, groups, price),
     most: price * Number(scale.weight),
   };
+}
+
+/** The weight of the preferred node affinity terms and `PreferNoSchedule` taints that a replica misses on a node. */
+export function missedWeight(workload: Workload, node: Omit<JudgedNode, 'isSpot'>): number {
+  const missed = preferredTerms(workload).filter(({ preference }) => !matchesAnyTerm([preference], node));
+  return missed.reduce(
+    (sum, term) => sum + term.weight,
+    FULL_WEIGHT * unwelcoming(node.taints, workload.tolerations ?? []),
+  );
 }
 
 /** The topology key and weight of each preference. A node without the key misses the preference. */

@@ -1,6 +1,7 @@
 import { callRoutes, localRouteOf, zoneOf, zonesOfLocations } from '../network/routes.ts';
 import { countsForHints } from '../network/topology-hints.ts';
 import { defaultLimit } from '../options/keep-latency.ts';
+import { keepsLoadOf } from '../options/rebalance.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { resourceUnits } from '../quantity.ts';
 import { countsOf } from '../replicas/placement.ts';
@@ -36,10 +37,9 @@ export function routingOf(
       ? [{ from, to, route, limit, isStated: call.maxLatencyMicroseconds !== undefined }]
       : [];
   });
+  const loading = calls.filter(({ to }) => keepsLoadOf(routes[to], options));
   // A call without stress may carry any part of the load, so it must be even by itself.
-  const together = Map.groupBy(options.keepLoad ? calls : [], ({ from, to, stress }) =>
-    stress > 0 ? `${to}` : `${to} ${from}`,
-  );
+  const together = Map.groupBy(loading, ({ from, to, stress }) => (stress > 0 ? `${to}` : `${to} ${from}`));
   const loads = Array.from(together.values(), (some): LoadLimit => {
     const total = some.reduce((sum, { stress }) => sum + stress, 0);
     const callers = some.map(({ from, stress }) => ({
@@ -49,7 +49,7 @@ export function routingOf(
     return { callee: some[0].to, route: routes[some[0].to] as LoadLimit['route'], callers };
   });
   const called = new Set(calls.map(({ to }) => to));
-  const guarded = options.keepLoad ? [...routes.keys()].filter((w) => routes[w] && replicas[w] > 1) : [];
+  const guarded = [...routes.keys()].filter((w) => keepsLoadOf(routes[w], options) && replicas[w] > 1);
   const hinted = guarded.filter((w) => running[w].workload.routing === 'zone-hints');
   const zones = zonesOfLocations(nodes);
   return {
@@ -58,7 +58,9 @@ export function routingOf(
     limits,
     loads,
     zonal: new Set([...guarded.filter((w) => !called.has(w)), ...hinted]),
-    ...(hinted.length > 0 && !options.makeRoom && { hints: hintsOf(hinted, nodes, running) }),
+    ...(hinted.length > 0 &&
+      !options.makeRoom &&
+      !options.rebalance && { hints: hintsOf(hinted, nodes, running) }),
   };
 }
 

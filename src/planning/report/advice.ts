@@ -9,6 +9,7 @@ import { WHAT_IF } from '../what-if.ts';
 import { policyAim } from './calls.ts';
 import { drainHeadline, undrainedNodes } from './drain.ts';
 import type { Next, Report } from './format.ts';
+import { rebalanceHeadline } from './rebalance.ts';
 import { roomHeadline } from './room.ts';
 import { type Reader, settingNames } from './setting-names.ts';
 import { isKarpenter } from './step-rules.ts';
@@ -61,7 +62,9 @@ const PATCH: Next = {
 };
 
 export function headlineOf(figures: Figures): string {
-  return roomHeadline(figures) ?? drainHeadline(figures) ?? savingHeadline(figures);
+  return (
+    roomHeadline(figures) ?? drainHeadline(figures) ?? rebalanceHeadline(figures) ?? savingHeadline(figures)
+  );
 }
 
 function savingHeadline(figures: Figures): string {
@@ -249,6 +252,8 @@ function nextForMoves(
       command: 'restow plan',
     };
   if (codes.has(RIGHT_SIZED)) return PATCH;
+  if (plan.options.rebalance && plan.slots.length === 0)
+    return { action: 'plan-cluster', message: 'there is nothing to apply', command: '' };
   // An empty node that is evacuated still needs its cordon.
   const isEmpty = plan.options.evacuate
     ? undrainedNodes(plan).length > 0

@@ -30,9 +30,9 @@ export function latencyAdvice(
   report: Pick<Report, 'plan' | 'keepLatency' | 'currency' | 'reader'>,
 ): string[] {
   const { plan, reader } = report;
-  const isLate = plan.network?.missed.length && !policyAim(plan);
+  const isLate = plan.network?.missed.length && !policyAim(plan) && !plan.options.rebalance;
   const remedy = isLate
-    ? `further moves may meet the missed latency limits: try ${settingNames(reader, '--strategy', 'latency-aware')}`
+    ? `further moves may meet the missed latency limits: try ${settingNames(reader, '--rebalance')}`
     : '';
   return [keepLatencyText(report), remedy].filter(Boolean);
 }

@@ -55,6 +55,8 @@ const OF_PLAN = [
   'node-local',
   'slower-calls',
   'missed-latency',
+  'still-uneven',
+  'not-rebalanced',
   'hints-off',
   'hints-changed',
   'stopped-short',

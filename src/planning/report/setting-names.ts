@@ -20,6 +20,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   '--preference-price': { page: 'preferencePrice', agent: 'planning.preferencePrice' },
   '--preference-price $': { page: 'the option preferencePrice: $', agent: 'planning.preferencePrice: $' },
   '--prometheus URL': { page: 'Prometheus, through the command', agent: 'prometheus' },
+  '--rebalance': { page: 'the option rebalance: true', agent: 'policy.rebalance: true' },
   '--reserve none': { page: 'the option reserve: none', agent: 'policy.reserve: none' },
   // Both make room for rollouts by themselves.
   '--reserve rollouts': { page: '', agent: '' },

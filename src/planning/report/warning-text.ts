@@ -36,6 +36,16 @@ const ADVISING = new Map<string, Wording>([
     },
   ],
   [
+    'not-rebalanced',
+    ({ subject }, named) =>
+      `A repair leaves ${subject} unevenly spread. To mend that, plan with ${named('--rebalance')} instead.`,
+  ],
+  [
+    'still-uneven',
+    ({ subject }, named) =>
+      `Still unevenly spread: ${subject}. Look for pins, zonal volumes, full nodes, and pods that must restart (${named('--restarts', 'replicated')}).`,
+  ],
+  [
     'usage-history',
     ({ workloads }, named) => workloads && unknownHistoryText(workloads, named('--prometheus', 'URL')),
   ],

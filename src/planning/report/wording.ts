@@ -4,6 +4,7 @@ import type { BeforeAndAfter } from '../../model/bill/format.ts';
 import { isItemized } from '../../model/bill/statement.ts';
 import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../model/options/restarts.ts';
+import { FAULT } from '../../model/plan/objective.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
 import { CHANGE, WHAT_IF } from '../what-if.ts';
@@ -62,6 +63,7 @@ export function purposeOf({ options }: Plan): string | undefined {
   const goals = [
     options.drain && `to drain ${someOf(options.drain.nodes, 60)}`,
     options.repair && 'to repair broken rules',
+    options.rebalance && 'to rebalance',
     options.target && 'to reach the target placement',
     options.preferencePrice && 'to meet preferences',
     options.communicationPrice && 'to shorten calls',
@@ -178,7 +180,9 @@ export function status(
   const proof =
     status === 'optimal' || !open
       ? 'proved optimal'
-      : `${open.name === 'weighted' ? '' : `${open.name} `}gap at most ${percent(open.gap)}`;
+      : options.rebalance
+        ? rebalanceGap(objective.levels)
+        : `${open.name === 'weighted' ? '' : `${open.name} `}gap at most ${percent(open.gap)}`;
   const limits = binding.map((option) => LIMITS[option] ?? option).join(', ');
   const alpha = options.objective.kind === 'weighted' ? options.objective.alpha : '0';
   const price =
@@ -198,9 +202,21 @@ export function proofText(plan: Plan): string {
   const open = plan.status === 'optimal' ? undefined : objective.levels.find(({ gap }) => Number(gap) > 0);
   const scope = `for these ${options.openable ? 'node types' : 'nodes'} and settings`;
   if (!open) return `checked, and proved the best plan ${scope}`;
+  if (options.rebalance) return `checked; ${rebalanceGap(objective.levels)} ${scope}`;
   return ['weighted', 'price'].includes(open.name)
     ? `checked, and within ${percent(open.gap)} of the best plan ${scope}`
     : `checked; ${open.name} gap at most ${percent(open.gap)} ${scope}`;
+}
+
+/** What the first level without a proof leaves open. */
+function rebalanceGap(levels: Plan['objective']['levels']): string {
+  const level = levels.findIndex(({ gap }) => Number(gap) > 0);
+  const { name, value, bound } = levels[level];
+  const open = Number(value) - Number(bound);
+  if (name === 'moves') return `up to ${counted(open, 'fewer moves')} may do`;
+  return level === FAULT.missedLimits
+    ? `a plan that meets up to ${counted(open, 'more limits')} may exist`
+    : 'a more even plan may exist';
 }
 
 /** @param offers the number of pools, each an instance type in a zone */

@@ -99,6 +99,7 @@ const NAMED_FLAGS = {
     read: evacuationOf,
   },
   repair: toggle('repair', true, 'move pods off unsuitable or overfull nodes at any cost'),
+  rebalance: toggle('rebalance', true, 'keep all nodes; meet latency limits and spread replicas again'),
   'make-room': toggle(
     'makeRoom',
     true,

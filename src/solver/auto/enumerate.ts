@@ -1,6 +1,6 @@
 /** The phase `enumerate`: the proof for tiny problems with final rules or local routes, which `exact` and `ilp` do not know. */
 import { mayArrive, type Problem, released, type Schedule } from '../../model/problem.ts';
-import { better, evaluate, levelsOf, type Score } from '../levels.ts';
+import { better, evaluate, isProved, levelsOf, type Score } from '../levels.ts';
 import { leastSpare, scoreOf } from '../objective.ts';
 import { EMPTY_SCHEDULE, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { isFeasible } from '../state/feasibility.ts';
@@ -23,7 +23,8 @@ export function* enumerateStage({ problem, replicas }: Context, state: State): T
   }
   const least = levelsOf(problem, enumeration.least);
   // Later levels are about the plans that are best in the first.
-  const isReached = least[0] === levelsOf(problem, scoreOf(problem, state.best))[0];
+  const values = levelsOf(problem, scoreOf(problem, state.best));
+  const isReached = problem.rebalance ? isProved(values, least) : least[0] === values[0];
   raiseBounds(state, isReached ? least : least.fill(0, 1));
   state.isProverDone = true;
   return { isLast: true };

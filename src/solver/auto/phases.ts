@@ -6,6 +6,7 @@ import { delegate } from './delegate.ts';
 import { enumerateStage } from './enumerate.ts';
 import { floorStage } from './floor.ts';
 import { defragmentStage } from './greedy.ts';
+import { mendStage } from './mend.ts';
 import { packStage } from './pack.ts';
 import { poolBoundStage, regionBoundStage } from './program-bounds.ts';
 import { proofOf, proverFor } from './prover.ts';
@@ -44,6 +45,12 @@ export const PHASES: readonly PipelinePhase[] = [
   { name: 'swap', share: SHARES.furtherSwaps, stage: swapStage },
   prove(SHARES.furtherProof),
   { name: 'pack', share: SHARES.furtherPacking, stage: packStage },
+];
+
+/** With `rebalance` the nodes are given, so no phase chooses or packs them. */
+export const REBALANCE_PHASES: readonly PipelinePhase[] = [
+  { name: 'mend', share: SHARES.mend, stage: mendStage },
+  { name: 'enumerate', share: SHARES.enumerateMended, stage: enumerateStage, isBounding: true },
 ];
 
 function bound(effort: number, share: PipelinePhase['share']): PipelinePhase {

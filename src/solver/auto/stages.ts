@@ -16,6 +16,8 @@ import { gapOf, initialState, type State } from './state.ts';
 /** The state with the repaired earlier plan, or else the greedy one. No work limit may stop before that plan, so its work is charged afterwards. */
 export function startState(problem: Problem): State {
   const state = initialState(problem);
+  // The greedy plan empties nodes, which gains nothing here.
+  if (problem.rebalance) return state;
   const meter = new Meter();
   complete(meter.run(resume(problem, state)));
   if (state.best.length > 0) state.kept = state.best;

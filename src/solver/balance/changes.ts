@@ -37,7 +37,7 @@ export class Changes {
   /** The groups that start on it, [node]. */
   readonly #groupsOn: readonly number[][];
   readonly #journal: (readonly [Move, 1 | -1])[] = [];
-  readonly #isDraining: boolean;
+  readonly #usesEmpty: boolean;
   #targets: number[] | undefined;
   /** The nodes that were opened or emptied since `#targets` was listed. */
   readonly #toggled = new Set<number>();
@@ -57,7 +57,7 @@ export class Changes {
     const rows = [...rowsOf(schedule)];
     this.#problem = problem;
     this.#measure = measure;
-    this.#isDraining = problem.drained.includes(1);
+    this.#usesEmpty = problem.drained.includes(1) || problem.rebalance !== undefined;
     this.#slots = [...new Set(rows.map(([, , slot]) => slot))];
     this.#state = new ScheduleState(problem, this.#slots.length);
     const scarce = [...problem.resourceNames.keys()].filter(
@@ -101,11 +101,10 @@ export class Changes {
     return this.#targets;
   }
 
-  /** An empty node that is paid for anyway is worth using only for the sake of calls, or in place of a drained one. */
+  /** An empty node that is paid for anyway is worth using only for the sake of calls or balance, or in place of a drained one. */
   isTarget(node: number): boolean {
     const isPaid =
-      this.isUsed(node) ||
-      ((this.#calls !== undefined || this.#isDraining) && this.#problem.kept[node] === 1);
+      this.isUsed(node) || ((this.#calls !== undefined || this.#usesEmpty) && this.#problem.kept[node] === 1);
     return isPaid && !this.#hasScarce[node];
   }
 

@@ -16,13 +16,13 @@ export const MISSED_LIMIT = 4 * MOST_BYTES;
 
 type Placed = readonly Map<number, number>[];
 
-interface Limit {
+export interface Limit {
   readonly workloads: readonly number[];
   isMissed(placed: Placed): boolean;
 }
 
 /** The limits of calls and paths that are missed at the start. The rules keep all others met. */
-function missedLimits(problem: Problem): Limit[] {
+export function missedLimits(problem: Problem): Limit[] {
   const limits = [
     ...statedLimits(problem).map(
       ({ from, to, excess }): Limit => ({ workloads: [from, to], isMissed: (placed) => excess(placed) > 0 }),

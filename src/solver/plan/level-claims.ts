@@ -14,6 +14,26 @@ import { billOf, moneyText, unmetIn } from './money.ts';
  * @param bounds in money units or counts. They are rounded up, because values are integers, and capped at the value.
  */
 export function levelClaims(problem: Problem, score: Score, bounds: readonly number[]): Level[] {
+  const claims = score.faults
+    ? faultClaims(levelsOf(problem, score), bounds)
+    : costClaims(problem, score, bounds);
+  return claims.map(({ name, value, bound: lowest }) => {
+    const bound = Math.min(value, lowest);
+    const isCount = name === 'unmet' || name === 'moves' || name === 'slots';
+    const text = (amount: number) => (isCount ? String(amount) : moneyText(problem, amount));
+    return { name, value: text(value), bound: text(bound), gap: gapOf(BigInt(value), BigInt(bound)) };
+  });
+}
+
+function faultClaims(values: readonly number[], bounds: readonly number[]): Claim[] {
+  return values.map((value, level) => ({
+    name: level < values.length - 1 ? 'unmet' : 'moves',
+    value,
+    bound: bounds[level],
+  }));
+}
+
+function costClaims(problem: Problem, score: Score, bounds: readonly number[]): Claim[] {
   const { surcharge, objective, preferences, communication } = problem;
   const names: readonly Level['name'][] =
     objective === 'weighted'
@@ -37,12 +57,7 @@ export function levelClaims(problem: Problem, score: Score, bounds: readonly num
     const bound = Math.max(0, Math.ceil((least[0] - surcharge + 1) / surcharge));
     levels.unshift({ name: 'unmet', value: unmet, bound });
   }
-  return levels.map(({ name, value, bound: lowest }) => {
-    const bound = Math.min(value, lowest);
-    const isCount = name === 'unmet' || name === 'moves' || name === 'slots';
-    const text = (amount: number) => (isCount ? String(amount) : moneyText(problem, amount));
-    return { name, value: text(value), bound: text(bound), gap: gapOf(BigInt(value), BigInt(bound)) };
-  });
+  return levels;
 }
 
 interface Claim {

@@ -4,7 +4,9 @@
  * The schedule is a set of rows [group, target node, slot, count]. Changes are journalled, so a search can try
  * moves and roll them back. All answers depend on the rows alone, so a search can resume from them.
  */
+
 import { mayArrive, type Problem } from '../../model/problem.ts';
+import { Faults } from '../balance/faults.ts';
 import { NodeBill } from '../bill/node-bill.ts';
 import { TrafficCosts } from '../bill/traffic-costs.ts';
 import type { Score } from '../levels.ts';
@@ -43,6 +45,8 @@ export class ScheduleState {
   readonly #communication: TrafficCosts | undefined;
   /** Violations that the option `repair` asks to fix and that remain. */
   #unrepaired: number;
+  /** Undefined without the option `rebalance`. */
+  readonly faults: Faults | undefined;
   moves = 0;
   /** Last slot with a row. */
   last = 0;
@@ -74,6 +78,7 @@ export class ScheduleState {
     this.#podPreferences = pods.length > 0 ? new PodPreferenceCounts(problem, pods) : undefined;
     this.#communication = problem.communication && new TrafficCosts(problem, problem.communication);
     this.#unrepaired = problem.repair?.most ?? 0;
+    this.faults = problem.rebalance && new Faults(problem);
   }
 
   /** Money units per hour of the nodes in use in the end. */
@@ -93,7 +98,8 @@ export class ScheduleState {
     const price = this.price + this.problem.surcharge * this.#unrepaired;
     const preferences = this.#nodePreferences + (this.#podPreferences?.total ?? 0);
     const calls = this.#communication?.terms ?? { communication: 0 };
-    return { price, preferences, ...calls, moves: this.moves, slots };
+    const score = { price, preferences, ...calls, moves: this.moves, slots };
+    return this.faults ? { ...score, faults: [...this.faults.counts] } : score;
   }
 
   schedule(): Int32Array {
@@ -265,6 +271,7 @@ export class ScheduleState {
     if (this.problem.preferences) this.#nodePreferences += count * this.strain(group, target);
     this.#podPreferences?.change(group, target, count);
     this.#communication?.change(group, target, count);
+    this.faults?.change(group, target, count);
     this.left[group] -= count;
     this.moves += count;
     this.#movesIn[slot - 1] += count;

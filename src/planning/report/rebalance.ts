@@ -1,0 +1,58 @@
+/** What a report says about `rebalance`: what gets safer, and what stays uneven. */
+
+import { applyPlan } from '../../model/apply-plan.ts';
+import { faultsOf } from '../../model/check/faults.ts';
+import { indexSnapshot } from '../../model/check/indexed-snapshot.ts';
+import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { FAULTS, type FaultCounts } from '../../model/plan/objective.ts';
+import type { Plan } from '../../model/plan.ts';
+import { nodesToRemove } from '../../model/scheduling/removable.ts';
+import { counted } from '../../model/values/counted.ts';
+import type { Solved } from '../solve-request.ts';
+import type { ReportWarning } from './format.ts';
+import { warningFor } from './warning-text.ts';
+import { someOf } from './wording.ts';
+
+const MENDED: Record<keyof FaultCounts, (count: number) => string> = {
+  missedLimits: (count) => `${counted(count, 'more latency limits')} met`,
+  skewed: (count) => `${counted(count, 'pods')} back within spread constraints`,
+  sharingZone: (count) => `${counted(count, 'pods')} out of crowded zones`,
+  sharingNode: (count) => `${counted(count, 'pods')} off shared nodes`,
+};
+
+/** Such as `2 pods off shared nodes`. Empty if the plan mends nothing. */
+export function mendedText({ objective: { faults } }: Plan): string {
+  return FAULTS.flatMap((name) => {
+    const { before = 0, after = 0 } = faults?.[name] ?? {};
+    return after < before ? MENDED[name](before - after) : [];
+  }).join(', ');
+}
+
+/** Undefined without the option. */
+export function rebalanceHeadline({ plan }: { readonly plan: Plan }): string | undefined {
+  const { faults, moves } = plan.objective;
+  if (!faults) return undefined;
+  if (moves > 0) return `Rebalance: ${mendedText(plan)}`;
+  if (FAULTS.every((name) => faults[name].after === 0)) return 'Balanced already: no pod needs to move';
+  return `Cannot rebalance: ${plan.status === 'optimal' ? 'no allowed move helps' : 'the search found no move that helps'}`;
+}
+
+/** The workloads that `rebalance` or `repair` leaves unevenly spread. */
+export function unevenWarnings({ request, plan }: Solved): ReportWarning[] {
+  const { rebalance, repair } = plan.options;
+  if (!(rebalance || repair) || plan.violations?.length) return [];
+  const end = applyPlan(inForce(request.snapshot, plan.options, targetNodes(plan)), { slots: plan.slots });
+  const removed = new Set(nodesToRemove(plan));
+  const snapshot = {
+    ...end,
+    nodes: end.nodes.filter(({ name }) => !removed.has(name)),
+    calls: [],
+    paths: [],
+    bandwidth: undefined,
+  };
+  const { uneven: workloads } = faultsOf(snapshot, indexSnapshot(snapshot), []);
+  const code = rebalance ? 'still-uneven' : 'not-rebalanced';
+  return workloads.length > 0
+    ? [warningFor(undefined, { code, subject: someOf(workloads, 40), workloads })]
+    : [];
+}

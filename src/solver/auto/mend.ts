@@ -1,0 +1,55 @@
+/** The phase `mend`, for the option `rebalance`: it visits each missed limit and each workload in turn, until none improves. */
+import type { Schedule } from '../../model/problem.ts';
+import { leastFaults } from '../balance/faults.ts';
+import { meetLimit } from '../balance/meet-limit.ts';
+import { Mending } from '../balance/mending.ts';
+import { endStateOf } from '../end-state.ts';
+import { better, evaluate, isProved } from '../levels.ts';
+import { fitsNodes } from '../room/fit-nodes.ts';
+import type { Task } from '../task.ts';
+import type { Context, StageEnd } from './context.ts';
+import { raiseBounds, type State } from './state.ts';
+
+/** The work units of a stage double from the first, so that a low work limit still gives a plan. */
+const STAGE_WORK = { first: 5000, most: 500_000 };
+
+export function* mendStage({ problem }: Context, state: State): Task<StageEnd> {
+  let tested = 0;
+  const isAllowed = (schedule: Schedule): boolean => {
+    const { keepsReserve, work } = endStateOf(problem, schedule);
+    tested += work + problem.groups;
+    return keepsReserve && fitsNodes(problem, schedule);
+  };
+  const visit = function* (
+    mending: Mending,
+  ): Task<{ best: Schedule; next: number; idle: number; isLast: boolean }> {
+    const { draft, faults } = mending;
+    const { length } = faults.limits;
+    const all = length + problem.workloads;
+    let { next = 0, idle = 0 } = state.mended ?? {};
+    let paid = mending.work + tested;
+    const end = paid + Math.min(STAGE_WORK.most, STAGE_WORK.first * 2 ** state.stages);
+    yield mending.work + 5 * problem.groups;
+    for (; idle < all && paid < end; next = (next + 1) % all) {
+      const before = draft.score();
+      if (next < length) meetLimit(mending, faults.limits[next]);
+      else mending.spread(next - length);
+      idle = better(problem, draft.score(), before) ? 0 : idle + 1;
+      yield 1 + mending.work + tested - paid;
+      paid = mending.work + tested;
+    }
+    return { best: draft.schedule(), next, idle, isLast: idle >= all };
+  };
+  // The test of the reserve is slow, so single changes face it only once a whole stage has failed it.
+  const quick = yield* visit(new Mending(problem, state.best));
+  const isKept = isAllowed(quick.best);
+  yield tested;
+  const { best, isLast, ...mended } = isKept
+    ? quick
+    : yield* visit(new Mending(problem, state.best, isAllowed));
+  state.best = best;
+  state.mended = mended;
+  const { counts, moves } = leastFaults(problem);
+  if (isProved(evaluate(problem, best).faults ?? [], counts)) raiseBounds(state, [...counts, moves]);
+  return { isLast };
+}

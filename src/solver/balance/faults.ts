@@ -1,0 +1,177 @@
+/** The objective of the option `rebalance`, kept up to date as replicas move, and its lower bounds. */
+import { FAULT, FAULTS } from '../../model/plan/objective.ts';
+import type { EvenSpread } from '../../model/problem/objective-terms.ts';
+import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
+import { placedBy, shift } from '../communication.ts';
+import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
+import { sum } from '../sum.ts';
+import { type Limit, missedLimits } from './locality.ts';
+
+export function groupsOf({ groupStart }: Problem, workload: number): number[] {
+  return Array.from(
+    { length: groupStart[workload + 1] - groupStart[workload] },
+    (_, i) => groupStart[workload] + i,
+  );
+}
+
+/** The replicas of one spread by domain. */
+class Tally {
+  readonly spread: EvenSpread;
+  readonly counts = new Map<number, number>();
+  /** How many domains have each count. */
+  readonly #sizes: Map<number, number>;
+  readonly #atStart: number;
+  #inside = 0;
+
+  constructor(problem: Problem, spread: EvenSpread) {
+    this.spread = spread;
+    this.#sizes = new Map([[0, spread.domains]]);
+    for (const group of spread.counted.flatMap((workload) => groupsOf(problem, workload)))
+      this.add(problem.groupNode[group], problem.groupCount[group]);
+    this.#atStart = this.#inside;
+  }
+
+  add(node: number, count: number): void {
+    const domain = this.spread.domainOf[node];
+    if (domain < 0) return;
+    const before = this.counts.get(domain) ?? 0;
+    shift(this.#sizes, before, -1);
+    shift(this.#sizes, before + count, 1);
+    shift(this.counts, domain, count);
+    this.#inside += count;
+  }
+
+  /** The fewest replicas that must move for the spread to hold. Leaving its domains does not help a replica. */
+  get faults(): number {
+    const strays = Math.max(0, this.#atStart - this.#inside);
+    return movesToEven(this.spread, this.#inside + strays, this.#sizes, this.#sizes, strays);
+  }
+}
+
+type Sizes = Iterable<readonly [count: number, domains: number]>;
+
+/**
+ * An even placement has between `low` and `low + maxSkew` replicas in each domain. One move takes one replica from a
+ * domain above that range, and gives one to a domain below it.
+ */
+function movesToEven(
+  { domains, maxSkew }: EvenSpread,
+  replicas: number,
+  givers: Sizes,
+  takers: Sizes,
+  strays = 0,
+): number {
+  let least = Infinity;
+  for (let low = Math.max(0, Math.ceil(replicas / domains) - maxSkew); low * domains <= replicas; low++) {
+    let [above, below] = [strays, 0];
+    for (const [count, times] of givers) above += times * Math.max(0, count - low - maxSkew);
+    for (const [count, times] of takers) below += times * Math.max(0, low - count);
+    least = Math.min(least, Math.max(above, below));
+  }
+  return least;
+}
+
+export class Faults {
+  readonly #problem: Problem;
+  /** In the order of `FAULTS`. */
+  readonly counts: number[] = FAULTS.map(() => 0);
+  /** The limits that are missed at the start. */
+  readonly limits: readonly Limit[];
+  /** [workload] */
+  readonly limitsOf: readonly Limit[][];
+  readonly talliesOf: readonly Tally[][];
+  /** Replicas by location. Kept up to date only for the workloads of `limits`. */
+  readonly placed: readonly Map<number, number>[];
+
+  constructor(problem: Problem, schedule: Schedule = EMPTY_SCHEDULE) {
+    this.#problem = problem;
+    this.limits = missedLimits(problem);
+    this.placed = this.limits.length > 0 ? placedBy(problem, EMPTY_SCHEDULE) : [];
+    this.limitsOf = problem.workloadNames.map(() => []);
+    this.talliesOf = problem.workloadNames.map(() => []);
+    this.counts[FAULT.missedLimits] = this.limits.length;
+    for (const limit of this.limits) for (const w of new Set(limit.workloads)) this.limitsOf[w].push(limit);
+    for (const spread of problem.rebalance ?? []) {
+      const tally = new Tally(problem, spread);
+      this.counts[spread.fault] += tally.faults;
+      for (const workload of spread.counted) this.talliesOf[workload].push(tally);
+    }
+    for (const [group, target, , count] of rowsOf(schedule)) this.change(group, target, count);
+  }
+
+  /** Moves replicas of a group from their start node to a target. A negative count moves them back. */
+  change(group: number, target: number, count: number): void {
+    const { groupWorkload, groupNode, location } = this.#problem;
+    const [workload, source] = [groupWorkload[group], groupNode[group]];
+    for (const tally of this.talliesOf[workload]) {
+      const before = tally.faults;
+      tally.add(source, -count);
+      tally.add(target, count);
+      this.counts[tally.spread.fault] += tally.faults - before;
+    }
+    const limits = this.limitsOf[workload];
+    if (limits.length === 0 || location[source] === location[target]) return;
+    const missed = (): number => limits.filter(({ isMissed }) => isMissed(this.placed)).length;
+    const before = missed();
+    shift(this.placed[workload], location[source], -count);
+    shift(this.placed[workload], location[target], count);
+    this.counts[FAULT.missedLimits] += missed() - before;
+  }
+}
+
+interface LeastFaults {
+  readonly counts: readonly number[];
+  /** A bound for the plans that reach all these counts. */
+  readonly moves: number;
+}
+
+const known = new WeakMap<Problem, LeastFaults>();
+
+/** The faults that no plan mends, even if capacity and the rules between replicas allowed every move. */
+export function leastFaults(problem: Problem): LeastFaults {
+  const least = known.get(problem) ?? boundFaults(problem);
+  known.set(problem, least);
+  return least;
+}
+
+function boundFaults(problem: Problem): LeastFaults {
+  const { limits, talliesOf } = new Faults(problem);
+  const counts = FAULTS.map(() => 0);
+  const isPinned = (workload: number): boolean =>
+    groupsOf(problem, workload).every((group) => !problem.groupMovable[group]);
+  counts[FAULT.missedLimits] = limits.filter(({ workloads }) => workloads.every(isPinned)).length;
+  // A move mends at most one fault of each spread. So only the spreads of different workloads add up.
+  const ofWorkload = talliesOf.map(() => 0);
+  let ofShared = Math.sign(limits.length - counts[FAULT.missedLimits]);
+  for (const tally of new Set(talliesOf.flat())) {
+    const { fault, counted } = tally.spread;
+    const least = tally.faults > 0 ? leastOf(problem, tally) : 0;
+    counts[fault] += least;
+    if (counted.length > 1) ofShared = Math.max(ofShared, tally.faults - least);
+    else ofWorkload[counted[0]] = Math.max(ofWorkload[counted[0]], tally.faults - least);
+  }
+  return { counts, moves: Math.max(ofShared, sum(ofWorkload)) };
+}
+
+/** A domain keeps the replicas that cannot leave it, and gains at most those that may enter it. */
+function leastOf(problem: Problem, { spread, counts, faults }: Tally): number {
+  const { groupNode, groupCount, groupMovable, arrivalClass } = problem;
+  const { domainOf, domains, counted } = spread;
+  const fewest = Array.from({ length: domains }, (_, domain) => counts.get(domain) ?? 0);
+  const most = [...fewest];
+  const movable = counted.flatMap((w) => groupsOf(problem, w)).filter((group) => groupMovable[group]);
+  if (movable.some((group) => domainOf[groupNode[group]] < 0)) return 0;
+  let free = 0;
+  for (const alike of Map.groupBy(movable, (group) => arrivalClass[group]).values()) {
+    const reached = new Set(
+      domainOf.filter((domain, node) => domain >= 0 && mayArrive(problem, alike[0], node)),
+    );
+    const leaving = alike.filter((group) => reached.size > Number(reached.has(domainOf[groupNode[group]])));
+    const replicas = sum(leaving.map((group) => groupCount[group]));
+    for (const group of leaving) fewest[domainOf[groupNode[group]]] -= groupCount[group];
+    for (const domain of reached) most[domain] += replicas;
+    free += replicas;
+  }
+  const [givers, takers] = [fewest, most].map((each): Sizes => each.map((count) => [count, 1]));
+  return Math.max(faults - free, movesToEven(spread, sum([...counts.values()]), givers, takers));
+}
