@@ -2,44 +2,129 @@ import { COUNTERS } from '../../src/network/traffic-series.ts';
 
 /** The PromQL behind `--prometheus`. Prometheus aggregates, so the size of a response does not depend on the scrape interval. */
 
-const goldpinger = (part: string) =>
-  `sum by (goldpinger_instance, host_ip) (rate(goldpinger_peers_response_time_s_${part}{call_type="ping"}[10m]))`;
+/** Label matchers for a store that holds several clusters, such as `cluster="prod"`. */
+type Selector = string | undefined;
+
+export function matching(...matchers: readonly Selector[]): string {
+  return `{${matchers.filter(Boolean).join(',')}}`;
+}
 
 /** Mean round trips. Goldpinger's first bucket ends at 5 ms, so its quantiles cannot tell near from far. */
-export const PINGS = [
-  `${goldpinger('sum')} / ${goldpinger('count')}`,
-  'quantile_over_time(0.5, ping_rtt_mean_seconds[10m]) or restow_network_round_trip_seconds',
-];
+export function pingQueries(selector?: Selector): string[] {
+  const goldpinger = (part: string): string =>
+    `sum by (goldpinger_instance, host_ip) (rate(goldpinger_peers_response_time_s_${part}${matching('call_type="ping"', selector)}[10m]))`;
+  const own = selector ? matching(selector) : '';
+  return [
+    `${goldpinger('sum')} / ${goldpinger('count')}`,
+    `quantile_over_time(0.5, ping_rtt_mean_seconds${own}[10m]) or restow_network_round_trip_seconds${own}`,
+  ];
+}
+export const PINGS = pingQueries();
 
 /** Both proxies count a call. The first of these that has data is used. */
 export const REPORTERS = ['source', 'waypoint', 'destination'];
 
-export const COUNT_TRAFFIC_SERIES = `count(${COUNTERS})`;
+const rawCounters = (selector: Selector): string => matching(COUNTERS.slice(1, -1), selector);
+
+export function seriesCountQuery(selector?: Selector): string {
+  return `count(${rawCounters(selector)})`;
+}
+export const COUNT_TRAFFIC_SERIES = seriesCountQuery();
+
+/** A program that counts the bytes between workloads. */
+export interface TrafficSource {
+  readonly counters: readonly string[];
+  /** The labels that name a call. */
+  readonly labels: string;
+  /** Queries whose sum counts each byte once. @param over applies `rate` or `increase` to a counter */
+  bytes(over: (counter: string) => string, selector: Selector): string[];
+}
+
+export const ISTIO: TrafficSource = {
+  counters: [
+    'istio_tcp_sent_bytes_total',
+    'istio_tcp_received_bytes_total',
+    'istio_request_bytes_sum',
+    'istio_response_bytes_sum',
+  ],
+  labels: 'source_workload, source_workload_namespace, destination_workload, destination_workload_namespace',
+  bytes: (over, selector) =>
+    ISTIO.counters.map((counter) =>
+      [...REPORTERS, '']
+        .map((reporter) => over(counter + matching(`reporter="${reporter}"`, selector)))
+        .map((series) => `sum by (${ISTIO.labels}) (${series})`)
+        .join(' or '),
+    ),
+};
+
+/** Beyla counts a flow through a Service again under the Service's name. Nodes and outside hosts have no namespace. */
+const BETWEEN_PODS = ['src', 'dst'].flatMap((end) => [
+  `k8s_${end}_owner_type!="Service"`,
+  `k8s_${end}_namespace!=""`,
+]);
+
+/**
+ * Beyla, and its successor OBI. A flow is counted on both its nodes, but only once within a node, and no default label
+ * tells which it is. Half of the sum and the count of the busiest node are both lower bounds, so the larger one is used.
+ * @see https://github.com/open-telemetry/opentelemetry-ebpf-instrumentation
+ */
+export const BEYLA: TrafficSource = {
+  counters: ['obi_network_flow_bytes_total', 'beyla_network_flow_bytes_total'],
+  labels: 'k8s_src_owner_name, k8s_src_namespace, k8s_dst_owner_name, k8s_dst_namespace, direction',
+  bytes: (over, selector) => [
+    BEYLA.counters
+      .map((counter) => {
+        const flows = over(counter + matching(...BETWEEN_PODS, selector));
+        const busiest = `max by (${BEYLA.labels}) (sum by (${BEYLA.labels}, instance) (${flows}))`;
+        return `sum by (${BEYLA.labels}) (${flows}) / 2 > ${busiest} or ${busiest}`;
+      })
+      .join(' or '),
+  ],
+};
+
+/** The length of the recent window, in seconds. */
+export const RECENT_SECONDS = 600;
+
+export function recentRateQueries(source: TrafficSource, selector: Selector): string[] {
+  return source.bytes((counter) => `rate(${counter}[10m])`, selector);
+}
 
 /** Raw counters avoid Prometheus' extrapolation, and are fetched up to this many series. */
 const MAX_RAW_SERIES = 2_000;
 
-const BYTE_COUNTERS = [
-  'istio_tcp_sent_bytes_total',
-  'istio_tcp_received_bytes_total',
-  'istio_request_bytes_sum',
-  'istio_response_bytes_sum',
-];
-const WORKLOADS =
-  'source_workload, source_workload_namespace, destination_workload, destination_workload_namespace';
 const SERVICES = 'client, client_k8s_namespace_name, server, server_k8s_namespace_name, connection_type';
 
-export function trafficQueries(series: number): { counters: string[]; bytesPerSecond: string[] } {
-  if (series <= MAX_RAW_SERIES) return { counters: [`${COUNTERS}[10m]`], bytesPerSecond: [] };
+/** The recent traffic in a mesh, and the calls that traces show. */
+export function trafficQueries(
+  series: number,
+  selector?: Selector,
+): { counters: string[]; bytesPerSecond: string[] } {
+  if (series <= MAX_RAW_SERIES) return { counters: [`${rawCounters(selector)}[10m]`], bytesPerSecond: [] };
+  const traces = matching('__name__=~"(.+_)?traces_service_graph_request_total"', selector);
   return {
     // Traces carry no bytes. They only show which calls exist.
-    counters: [
-      `sum by (__name__, ${SERVICES}) ({__name__=~"(.+_)?traces_service_graph_request_total"})[10m:2m]`,
-    ],
-    bytesPerSecond: BYTE_COUNTERS.map((counter) =>
-      [...REPORTERS, '']
-        .map((reporter) => `sum by (${WORKLOADS}) (rate(${counter}{reporter="${reporter}"}[10m]))`)
-        .join(' or '),
-    ),
+    counters: [`sum by (__name__, ${SERVICES}) (${traces})[10m:2m]`],
+    bytesPerSecond: recentRateQueries(ISTIO, selector),
   };
+}
+
+/** Together these find the age of a call to within ZOOM / STEPS, or 4 %. */
+const STEPS = 300;
+const ZOOM = 12;
+
+/** The bytes of each call in a window, and the seconds since its first sample there, of which the largest answer counts. */
+export function historyQueries(
+  { bytes, counters, labels }: TrafficSource,
+  seconds: number,
+  selector: Selector,
+): { totals: string[]; ages: string[] } {
+  const series = matching(`__name__=~"${counters.join('|')}"`, selector);
+  // A call that is older than the window has all of it.
+  const ages = [`group by (${labels}) (${series} offset ${seconds}s) * ${seconds}`];
+  for (let range = seconds; range >= STEPS; range = Math.floor(range / ZOOM)) {
+    const step = Math.floor(range / STEPS);
+    const present = `count by (${labels}) (last_over_time(${series}[${step}s]))`;
+    ages.push(`time() - min_over_time(timestamp(${present})[${range}s:${step}s])`);
+  }
+  return { totals: bytes((counter) => `increase(${counter}[${seconds}s])`, selector), ages };
 }

@@ -1,40 +1,59 @@
-import { z } from 'zod';
 import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
-import { field } from '../../src/model/input/readable.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
 import type { PlanTraffic } from '../../src/model/plan/traffic.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
-import { refKey, Snapshot, workloadKey } from '../../src/model/snapshot.ts';
-import { callGraph } from '../../src/network/call-graph.ts';
+import { refKey, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { Measurements } from '../../src/network/measured-delays.ts';
 import { addPings } from '../../src/network/ping-metrics.ts';
 import { Places } from '../../src/network/places.ts';
 import { readAnswers } from '../../src/network/prometheus.ts';
+import { amendedCalls, StatedNetwork, withStatedNetwork } from '../../src/network/stated-network.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import type { Collected } from './collect.ts';
-import { COUNT_TRAFFIC_SERIES, PINGS, REPORTERS, trafficQueries } from './network-queries.ts';
-import { query, serverText } from './prometheus.ts';
+import { pingQueries } from './network-queries.ts';
+import { queryAll, serverText } from './prometheus.ts';
+import { measuredCalls } from './traffic.ts';
+import type { UsageSettings } from './usage.ts';
 
 /** The parts of a snapshot that Kubernetes objects lack: calls, latency and bandwidth. A run reads no Services, so it lacks their routing too. */
 export type Network = Pick<Snapshot, 'latency' | 'calls' | 'paths' | 'bandwidth'> &
   Pick<PlanTraffic, 'routing'>;
 
-const { latency, calls, paths, bandwidth } = Snapshot.shape;
-const check = structureOf(z.strictObject({ latency, calls, paths, bandwidth }), AMOUNT_RULES);
+const check = structureOf(StatedNetwork, AMOUNT_RULES);
 
 /** @param value the file's parsed contents @throws Failure that lists all errors */
-export function readNetwork(value: unknown, file: string): Network {
+export function readNetwork(value: unknown, file: string): StatedNetwork {
   const errors = new ErrorList();
   check(value, [], errors);
   if (errors.total > 0) throw new Failure(errorText(file, inDocumentOrder(value, '', [errors])), 2);
-  return value as Network;
+  return value as StatedNetwork;
 }
 
 type Warn = (text: string) => void;
-type Fetch = (expressions: string[]) => Promise<unknown[]>;
+
+/** @throws Failure if the file's amendments do not fit the snapshot */
+export function withNetworkFile(
+  snapshot: Snapshot,
+  network: StatedNetwork,
+  file: string,
+  warn: Warn,
+): Snapshot {
+  const errors = new ErrorList();
+  const joined = withStatedNetwork(snapshot, network, errors, (text) => warn(`${file}: ${text}`));
+  if (errors.total > 0) throw new Failure(errorText(file, inDocumentOrder(network, '', [errors])), 2);
+  return joined;
+}
+
+/** What a run knows of the network: the plan's copy, overridden by the network file. */
+export function networkOfRun(planned: Network, { amendCalls, ...stated }: StatedNetwork): Network {
+  const joined = { ...planned, ...stated };
+  // A run measures nothing. Without the latencies, a limit would refuse every move between locations.
+  if (!amendCalls || !joined.latency) return joined;
+  return { ...joined, calls: amendedCalls(joined.calls ?? [], amendCalls) };
+}
 
 /** Latency between locations and traffic between workloads. What Prometheus cannot provide stays unknown, with a warning. */
 export async function measuredNetwork(
@@ -42,39 +61,46 @@ export async function measuredNetwork(
   snapshot: Snapshot,
   collected: Collected,
   warn: Warn = (text) => console.error(`warning: ${text}`),
+  usage: UsageSettings = {},
 ): Promise<Network> {
   const warnings = new Set<string>();
   const note: Warn = (text) => warnings.add(text);
-  const fetchAll: Fetch = async (expressions) => {
-    const answers = await Promise.all(expressions.map((expression) => query(prometheus, expression)));
-    for (const warning of answers.flatMap((answer) => field(answer, 'warnings') ?? []))
-      note(`Prometheus may have returned partial data: ${serverText(String(warning))}`);
-    return answers;
-  };
-  const unknown =
-    (what: string) =>
-    (error: unknown): Network => {
-      if (!(error instanceof Failure) || error.exitCode === 2) throw error;
-      note(`${what} is unknown: ${error.message}`);
-      return {};
-    };
-  const latency = await measuredLatency(fetchAll, snapshot, collected, note).catch(unknown('latency'));
-  const calls = await measuredCalls(fetchAll, snapshot, note).catch(unknown('traffic'));
+  const latency = await measuredLatency(prometheus, snapshot, collected, note, usage.selector);
+  const all = await measuredCalls(prometheus, usage, note).catch(unknown('traffic', note));
+  const { calls = [] } = withNetwork(snapshot, { calls: all });
+  if (calls.length < all.length)
+    note(`${all.length - calls.length} calls involve workloads outside the snapshot and are ignored`);
+  if (calls.length > 0 && snapshot.calls?.length)
+    note("the measured calls replace the snapshot's own, and their limits");
   for (const text of warnings) warn(text);
-  return { ...latency, ...calls };
+  return { ...latency, ...(calls.length > 0 && { calls }) };
 }
 
-async function measuredLatency(
-  fetchAll: Fetch,
+function unknown(what: string, warn: Warn): (error: unknown) => [] {
+  return (error) => {
+    if (!(error instanceof Failure) || error.exitCode === 2) throw error;
+    warn(`${what} is unknown: ${error.message}`);
+    return [];
+  };
+}
+
+/** The recent round trips between locations. A failed query leaves them unknown, with a warning. */
+export async function measuredLatency(
+  prometheus: string,
   snapshot: Snapshot,
   collected: Collected,
   warn: Warn,
+  selector: string | undefined,
 ): Promise<Network> {
   const errors = new ErrorList();
   const measurements = new Measurements(new Places(placedNodes(snapshot, collected), 'zone'));
+  const answers = await queryAll(prometheus, pingQueries(selector), warn).catch(unknown('latency', warn));
   // Read separately: series of different exporters may have the same labels.
-  for (const answer of await fetchAll(PINGS)) addPings(readAnswers([answer], [], errors), measurements);
-  if (errors.total > 0) throw new Failure(serverText(errors.found[0].message));
+  for (const answer of answers) addPings(readAnswers([answer], [], errors), measurements);
+  if (errors.total > 0) {
+    warn(`latency is unknown: ${serverText(errors.found[0].message)}`);
+    return {};
+  }
   const { latency, leftOut, unknownNames, unknownPairs } = measurements.matrix('round-trip');
   if (leftOut.unknownNode > 0)
     warn(
@@ -84,27 +110,6 @@ async function measuredLatency(
   if (latency.pairs.length === 0) return {};
   if (unknownPairs > 0) warn(`latency is unknown for ${unknownPairs} pairs of locations`);
   return { latency };
-}
-
-async function measuredCalls(fetchAll: Fetch, snapshot: Snapshot, warn: Warn): Promise<Network> {
-  const errors = new ErrorList();
-  const [count] = readAnswers(await fetchAll([COUNT_TRAFFIC_SERIES]), [], errors);
-  const queries = trafficQueries(Number(count?.samples[0]?.[1] ?? 0));
-  const [counters, bytesPerSecond] = await Promise.all(
-    [queries.counters, queries.bytesPerSecond].map(fetchAll),
-  );
-  const graph = callGraph(
-    { counters, bytesPerSecond, reporters: REPORTERS, namespace: 'default', replicas: false },
-    errors,
-  );
-  if (errors.total > 0) throw new Failure(serverText(errors.found[0].message));
-  if (graph.edges.length > 0)
-    for (const { message } of graph.warnings) warn(`traffic: ${serverText(message)}`);
-  const known = new Set(snapshot.workloads.map(workloadKey));
-  const calls = graph.calls.filter(({ from, to }) => known.has(from) && known.has(to));
-  if (calls.length < graph.calls.length)
-    warn(`${graph.calls.length - calls.length} calls involve workloads outside the snapshot and are ignored`);
-  return calls.length > 0 ? { calls } : {};
 }
 
 /** Adds a plan's network data to a later snapshot, without the entries of workloads and nodes that are gone. */

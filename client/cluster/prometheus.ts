@@ -3,6 +3,8 @@ import { unescape } from 'node:querystring';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { decode } from '../../src/input/bytes.ts';
+import { field } from '../../src/model/input/readable.ts';
+import { isPartialAnswer } from '../../src/network/prometheus.ts';
 import { Failure, unreachable } from '../terminal/failure.ts';
 
 /** Prometheus' own query timeout. It covers all attempts together. */
@@ -127,4 +129,18 @@ export async function query(prometheus: string, expression: string): Promise<unk
   } catch {
     throw new Failure(`${withoutCredentials(prometheus)} is not a Prometheus API: the response is not JSON`);
   }
+}
+
+/** The responses to several queries, with a warning for each that lacks data. */
+export async function queryAll(
+  prometheus: string,
+  expressions: readonly string[],
+  warn: (text: string) => void,
+): Promise<unknown[]> {
+  const answers = await Promise.all(expressions.map((expression) => query(prometheus, expression)));
+  const causes = answers
+    .filter(isPartialAnswer)
+    .flatMap((answer) => field(answer, 'warnings') ?? 'a store is down');
+  for (const cause of causes) warn(`Prometheus may have returned partial data: ${serverText(String(cause))}`);
+  return answers;
 }

@@ -242,8 +242,16 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
   const measured =
     values.prometheus === undefined
       ? {}
-      : await (await networks()).measuredNetwork(values.prometheus, snapshot, collected, warn);
-  const joined = { ...snapshot, ...measured, ...network };
+      : await (await networks()).measuredNetwork(
+          values.prometheus,
+          snapshot,
+          collected,
+          warn,
+          usageSettingsOf(values),
+        );
+  let joined: ClusterState['snapshot'] = { ...snapshot, ...measured };
+  if (values.network !== undefined)
+    joined = (await networks()).withNetworkFile(joined, network, values.network, warn);
   const known = joined.calls === snapshot.calls ? joined : withTrafficPrices(joined);
   return {
     ...cluster,

@@ -31,7 +31,7 @@ type Warn = (text: string) => void;
 
 const DAY_MS = 86_400_000;
 /** KRR's default. */
-const DEFAULT_WINDOW_MS = 14 * DAY_MS;
+export const DEFAULT_WINDOW_MS = 14 * DAY_MS;
 
 /**
  * PodMetrics and VerticalPodAutoscalers. Many clusters have neither. A VPA that resizes new pods is read whatever

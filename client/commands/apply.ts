@@ -12,7 +12,7 @@ import { TERMS_FLAGS, TERMS_HELP, termsOf } from '../between/run-policy.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { readNetwork } from '../cluster/network.ts';
+import { networkOfRun, readNetwork } from '../cluster/network.ts';
 import { assumedBy, type ClusterState, connect, pricesFrom, readFile, seen } from '../cluster/source.ts';
 import { oldVersion } from '../doctor/server.ts';
 import { dryRunText, rejectionLines } from '../execute/act/dry-run.ts';
@@ -125,7 +125,7 @@ export async function checkAndApply(
   const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
   const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
   const ofPlan = runSpecOf(plan, snapshot, prices);
-  const planned = { ...ofPlan, network: { ...ofPlan.network, ...network }, terms, approval };
+  const planned = { ...ofPlan, network: networkOfRun(ofPlan.network ?? {}, network), terms, approval };
   const repaired = await preflight(kube, cluster, planned, ungated, {
     api: gatekeeper.api,
     mayShrink: true,

@@ -48,15 +48,17 @@ export function familyOf(name: string): { counter: string; family: Family } | un
   return { counter, family: FAMILIES[counter as keyof typeof FAMILIES] };
 }
 
-/** Label of the name and labels of the namespace, of Istio and of the connector (with the dimension `k8s.namespace.name`). */
+/** Label of the name and labels of the namespace, of Istio, the connector (with the dimension `k8s.namespace.name`) and Beyla. */
 const LABELS = {
   from: [
     ['source_workload', 'source_workload_namespace'],
     ['client', 'client_k8s_namespace_name'],
+    ['k8s_src_owner_name', 'k8s_src_namespace'],
   ],
   to: [
     ['destination_workload', 'destination_workload_namespace'],
     ['server', 'server_k8s_namespace_name'],
+    ['k8s_dst_owner_name', 'k8s_dst_namespace'],
   ],
 } as const;
 
@@ -74,7 +76,10 @@ export function endsOf({ labels, path }: Series, namespace: string, errors: Erro
     );
     return undefined;
   }
-  return { from: workloadOf(labels, LABELS.from, namespace), to: workloadOf(labels, LABELS.to, namespace) };
+  const [from, to] = [workloadOf(labels, LABELS.from, namespace), workloadOf(labels, LABELS.to, namespace)];
+  // Beyla names the sender of the bytes, which for a response is the callee.
+  const isResponse = labels['direction'] === 'response' && Object.hasOwn(labels, 'k8s_src_owner_name');
+  return isResponse ? { from: to, to: from } : { from, to };
 }
 
 function workloadOf(

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { withNetwork } from '../../client/cluster/network.ts';
+import { networkOfRun, withNetwork } from '../../client/cluster/network.ts';
 import { seen } from '../../client/cluster/source.ts';
 import { deployment, node } from '../kubernetes/objects.ts';
 
@@ -79,7 +79,7 @@ afterAll(() => {
 });
 
 async function snapshotWith(flags: Record<string, string>) {
-  const { snapshot } = await seen({ objects: file('objects.json', { items }), ...flags });
+  const { snapshot } = await seen({ objects: file('objects.json', { items }), ...flags }, {}, () => {});
   return { ...snapshot, prices: snapshot.nodes.map(({ pricePerHour }) => pricePerHour) };
 }
 
@@ -113,6 +113,40 @@ test('network facts from a file take precedence over measurements, and are valid
   await expect(snapshotWith({ network: wrong })).rejects.toThrow(
     /\/calls\/0.*\n.*\/latency\/pairs\/0\/microseconds/,
   );
+});
+
+test('stated calls replace measured ones with a warning, and amendments keep them', async () => {
+  const limit = { from: 'shop/web', to: 'shop/cart', maxLatencyMicroseconds: 500 };
+  const back = { from: 'shop/cart', to: 'shop/web', stress: '7' };
+  const read = async (network: object) => {
+    const said: string[] = [];
+    const flags = {
+      objects: file('objects.json', { items }),
+      prometheus: url,
+      network: file('network.json', network),
+    };
+    const { snapshot } = await seen(flags, {}, (text) => said.push(text));
+    return [snapshot.calls, said.filter((text) => text.includes('amendCalls'))];
+  };
+  expect(await read({ calls: [back] })).toEqual([
+    [back],
+    [expect.stringContaining('replace 1 measured call.')],
+  ]);
+  expect(await read({ amendCalls: [back, limit] })).toEqual([[{ ...limit, stress: '100' }, back], []]);
+  await expect(read({ amendCalls: [{ ...limit, to: 'cart' }, back, back] })).rejects.toThrow(
+    /amendCalls\/0\/to.*default\/cart.*\n.*amendCalls\/2.*duplicate/,
+  );
+});
+
+test('a run checks an amended limit only where it knows the latency', () => {
+  const call = { from: 'web', to: 'cart', stress: '1' };
+  const amendCalls = [{ from: 'web', to: 'cart', maxLatencyMicroseconds: 5 }];
+  const latency = { pairs: [] };
+  expect(networkOfRun({ calls: [call] }, { amendCalls })).toEqual({ calls: [call] });
+  expect(networkOfRun({ calls: [call], latency }, { amendCalls })).toEqual({
+    latency,
+    calls: [{ ...call, maxLatencyMicroseconds: 5 }],
+  });
 });
 
 test('unmeasured zones have the latency that is given for them', async () => {

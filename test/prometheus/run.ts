@@ -18,6 +18,7 @@ import type { CallGraph } from '../../src/network/call-graph.ts';
 import { checkAgent } from './agent.ts';
 import { checkAggregates, pingHistory } from './aggregates.ts';
 import { END, openMetrics, TOLD } from './history.ts';
+import { checkTraffic, trafficHistory } from './traffic.ts';
 import { checkUsage, usageHistory } from './usage.ts';
 
 const { PROMETHEUS: prometheus = 'prometheus', PROMTOOL: promtool = 'promtool' } = process.env;
@@ -26,7 +27,8 @@ process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRet
 const at = (name: string) => join(folder, name);
 
 writeFileSync(at('prometheus.yml'), 'scrape_configs: []\n');
-for (const history of [pingHistory() + openMetrics(), usageHistory(Math.floor(Date.now() / 1000))]) {
+const now = Math.floor(Date.now() / 1000);
+for (const history of [pingHistory() + openMetrics(), usageHistory(now), trafficHistory(now)]) {
   writeFileSync(at('history.txt'), history);
   const made = spawnSync(
     promtool,
@@ -81,6 +83,7 @@ try {
   results.push(['there is no other edge', graph.edges.length === TOLD.length]);
   results.push(...(await checkAggregates(url, graph)));
   results.push(...(await checkUsage(url, at('dump.json'))));
+  results.push(...(await checkTraffic(url, at('traffic.json'))));
   const known = TOLD.filter(({ from }) => from !== 'unknown');
   results.push(['what is known goes into a snapshot', graph.calls.length === known.length]);
   results.push(['there is a picture', (await print('svg')).includes('>compose-post-service</text>')]);

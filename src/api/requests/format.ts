@@ -35,7 +35,8 @@ const FILES = {
   prices: 'Price rows, a price file as an object, or the text of one.',
   catalog:
     'Lets the plan add nodes. `true`: of the types in `prices`, or without any the built-in ones. Otherwise a catalog, in the forms of `prices`.',
-  network: 'Latency, calls, paths and bandwidth, as in a snapshot.',
+  network:
+    'Latency, calls, paths and bandwidth, as in a snapshot. Each replaces that of the snapshot; `amendCalls` changes or adds single calls.',
   config:
     'A settings file, as an object or its text. Everything else in the request overrides it, and its paths and URLs are never read.',
 };

@@ -1,0 +1,144 @@
+/** Reads the calls between workloads from Prometheus, for the command and the agent. */
+import { ErrorList } from '../../src/model/input/error-list.ts';
+import { field } from '../../src/model/input/readable.ts';
+import { counted } from '../../src/model/values/counted.ts';
+import { type CallGraph, callGraph, type SnapshotCall } from '../../src/network/call-graph.ts';
+import { readAnswer } from '../../src/network/prometheus.ts';
+import { type Ends, endsOf } from '../../src/network/traffic-series.ts';
+import { Failure } from '../terminal/failure.ts';
+import {
+  BEYLA,
+  historyQueries,
+  ISTIO,
+  RECENT_SECONDS,
+  REPORTERS,
+  recentRateQueries,
+  seriesCountQuery,
+  type TrafficSource,
+  trafficQueries,
+} from './network-queries.ts';
+import { queryAll, serverText } from './prometheus.ts';
+import { DEFAULT_WINDOW_MS, type UsageSettings } from './usage.ts';
+
+type Warn = (text: string) => void;
+type Fetch = (expressions: readonly string[]) => Promise<unknown[]>;
+
+/** A call's mean traffic, and the time that the mean covers. */
+interface Mean {
+  readonly call: SnapshotCall;
+  readonly seconds: number;
+}
+
+const DAY_SECONDS = 86_400;
+
+const keyOf = ({ from, to }: Ends): string => `${from} ${to}`;
+
+/** Every call that Prometheus knows, with its mean traffic over the window. @throws Failure */
+export async function measuredCalls(
+  prometheus: string,
+  { selector, windowMs = DEFAULT_WINDOW_MS }: UsageSettings,
+  warn: Warn,
+): Promise<SnapshotCall[]> {
+  const fetchAll: Fetch = (expressions) => queryAll(prometheus, expressions, warn);
+  const window = Math.ceil(windowMs / 1_000);
+  const [answer] = await fetchAll([seriesCountQuery(selector)]);
+  const [count] = checked((errors) => readAnswer(answer, [], errors));
+  const sources = [
+    { source: ISTIO, ...trafficQueries(Number(count?.samples[0]?.[1] ?? 0), selector) },
+    { source: BEYLA, counters: [], bytesPerSecond: recentRateQueries(BEYLA, selector) },
+  ];
+  const means = new Map<string, Mean>();
+  for (const { source, counters, bytesPerSecond } of sources) {
+    try {
+      const recent = graphOf(await fetchAll(counters), await fetchAll(bytesPerSecond));
+      if (recent.edges.length > 0)
+        for (const { message } of recent.warnings) warn(`traffic: ${serverText(message)}`);
+      const found = [
+        ...recent.calls.map((call) => ({ call, seconds: RECENT_SECONDS })),
+        ...(await longestHistory(window, (seconds) => history(fetchAll, source, seconds, selector), warn)),
+      ];
+      // Two sources count the same bytes, and may disagree on who calls whom.
+      const isCounted = ({ from, to }: Ends): boolean =>
+        [
+          { from, to },
+          { from: to, to: from },
+        ].some((ends) => means.get(keyOf(ends))?.call.stress !== undefined);
+      for (const mean of found.filter(({ call }) => !isCounted(call))) means.set(keyOf(mean.call), mean);
+    } catch (error) {
+      if (!(error instanceof Failure) || means.size === 0) throw error;
+      warn(`traffic outside the mesh is unknown: ${error.message}`);
+    }
+  }
+  const calls = [...means.values()].map(({ call }) => call);
+  const longest = means.values().reduce((most, { seconds }) => Math.max(most, seconds), 0);
+  if (calls.length === 0)
+    warn(
+      `no traffic between workloads was found in Prometheus${selector ? ` for ${selector}` : ''}. Restow reads the metrics of Istio, Beyla and OBI.`,
+    );
+  else if (calls.some(({ stress }) => stress !== undefined) && longest < 0.9 * Math.min(window, DAY_SECONDS))
+    warn(`traffic is the mean of only ${durationText(longest)}, which may not be typical of a month`);
+  return calls;
+}
+
+/** Prometheus limits the samples and the time of a query, so a refused window is tried again as one day. */
+async function longestHistory(
+  window: number,
+  read: (seconds: number) => Promise<Mean[]>,
+  warn: Warn,
+): Promise<Mean[]> {
+  try {
+    return await read(window);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    warn(`${durationText(window)} of traffic cannot be read, so a shorter time is used: ${error.message}`);
+    return window > DAY_SECONDS ? longestHistory(DAY_SECONDS, read, warn) : [];
+  }
+}
+
+/** `rate` would count the time before a call's first sample as idle, so its bytes are divided by its own age. */
+async function history(
+  fetchAll: Fetch,
+  source: TrafficSource,
+  window: number,
+  selector: string | undefined,
+): Promise<Mean[]> {
+  const queries = historyQueries(source, window, selector);
+  const totals = await fetchAll(queries.totals);
+  if (totals.some((answer) => field(field(answer, 'data'), 'resultType') !== 'vector'))
+    throw new Failure('the answer has no totals');
+  const { calls } = graphOf([], totals);
+  if (calls.length === 0) return [];
+  const ages = new Map<string, number>();
+  for (const answer of await fetchAll(queries.ages))
+    checked((errors) => {
+      for (const series of readAnswer(answer, [], errors)) {
+        const ends = endsOf(series, 'default', errors);
+        if (ends) ages.set(keyOf(ends), Math.max(ages.get(keyOf(ends)) ?? 0, Number(series.samples[0]?.[1])));
+      }
+    });
+  return calls.flatMap((call) => {
+    const seconds = ages.get(keyOf(call)) ?? 0;
+    if (!(seconds > 0)) return [];
+    const rate = Number(call.stress) / seconds;
+    return { call: { ...call, stress: String(rate > 0 ? Math.max(1, Math.round(rate)) : 0) }, seconds };
+  });
+}
+
+function graphOf(counters: readonly unknown[], bytesPerSecond: readonly unknown[]): CallGraph {
+  const request = { counters, bytesPerSecond, reporters: REPORTERS, namespace: 'default', replicas: false };
+  return checked((errors) => callGraph(request, errors));
+}
+
+/** @throws Failure with the first fault in an answer */
+function checked<Result>(read: (errors: ErrorList) => Result): Result {
+  const errors = new ErrorList();
+  const result = read(errors);
+  if (errors.total > 0) throw new Failure(serverText(errors.found[0].message));
+  return result;
+}
+
+function durationText(seconds: number): string {
+  if (seconds >= DAY_SECONDS) return counted(Math.round(seconds / DAY_SECONDS), 'days');
+  if (seconds >= 3_600) return counted(Math.round(seconds / 3_600), 'hours');
+  return counted(Math.ceil(seconds / 60), 'minutes');
+}

@@ -1,0 +1,60 @@
+/** The network file of the command and the field `network` of a request. */
+import { type ErrorList, show } from '../model/input/error-list.ts';
+import { type Call, refKey, Snapshot, workloadKey } from '../model/snapshot.ts';
+import { counted } from '../model/values/counted.ts';
+
+export const StatedNetwork = Snapshot.pick({
+  latency: true,
+  calls: true,
+  paths: true,
+  bandwidth: true,
+}).extend({ amendCalls: Snapshot.shape.calls });
+export type StatedNetwork = ReturnType<typeof StatedNetwork.parse>;
+
+const keyOf = ({ from, to }: Call): string => `${refKey(from)} -> ${refKey(to)}`;
+
+/** An amendment sets its fields on the call between the same workloads, or adds that call. */
+export function amendedCalls(known: readonly Call[], amendments: readonly Call[]): Call[] {
+  const byKey = new Map(amendments.map((call) => [keyOf(call), call]));
+  const keys = new Set(known.map(keyOf));
+  return [
+    ...known.map((call) => ({ ...call, ...byKey.get(keyOf(call)) })),
+    ...amendments.filter((call) => !keys.has(keyOf(call))),
+  ];
+}
+
+/** Each stated field replaces that of the snapshot, and `amendCalls` then changes single calls. */
+export function withStatedNetwork(
+  snapshot: Snapshot,
+  { amendCalls = [], ...stated }: StatedNetwork,
+  errors: ErrorList,
+  warn: (text: string) => void,
+): Snapshot {
+  if (stated.calls && snapshot.calls?.length)
+    warn(
+      `The stated "calls" replace ${counted(snapshot.calls.length, 'measured calls')}. To change or add single calls, list them under "amendCalls" instead.`,
+    );
+  const joined = { ...snapshot, ...stated };
+  if (amendCalls.length === 0) return joined;
+  checkAmendments(snapshot, amendCalls, errors);
+  return { ...joined, calls: amendedCalls(joined.calls ?? [], amendCalls) };
+}
+
+function checkAmendments({ workloads }: Snapshot, amendments: readonly Call[], errors: ErrorList): void {
+  const known = new Set(workloads.map(workloadKey));
+  const seen = new Set<string>();
+  for (const [index, call] of amendments.entries()) {
+    const path = ['amendCalls', index];
+    for (const end of ['from', 'to'] as const)
+      if (!known.has(refKey(call[end])))
+        errors.add(
+          [...path, end],
+          'unknown-workload',
+          () => `there is no workload ${show(refKey(call[end]))}`,
+        );
+    if (refKey(call.from) === refKey(call.to))
+      errors.add(path, 'self-call', () => `${show(refKey(call.from))} calls itself; remove this call`);
+    if (seen.has(keyOf(call))) errors.add(path, 'duplicate-pair', () => `duplicate call ${keyOf(call)}`);
+    seen.add(keyOf(call));
+  }
+}
