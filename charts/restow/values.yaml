@@ -50,6 +50,9 @@ agent:
       # Defaults to this chart's server.
       url: ''
       deployment: cluster
+    traffic:
+      # Read calls, latency and response times from the URL in agent.config.prometheus. Plans then keep calls as fast.
+      enabled: false
     policy:
       interval: 5m
       # A plan must save this much per hour: an amount, or a share of the bill.

@@ -15,6 +15,8 @@ import { type DuePlan, PlanningCycle } from './cycle.ts';
 import { nodesChanging } from './holds.ts';
 import { Orders } from './orders.ts';
 import { Service } from './service.ts';
+import { TargetReporter } from './targets.ts';
+import { TrafficMonitor } from './traffic.ts';
 
 /** The delay after an error, and while waiting for another client or a user. */
 const PAUSE_MS = 10_000;
@@ -46,6 +48,8 @@ export class Agent {
   readonly #parts: AgentParts;
   readonly #say: (line: string) => void;
   readonly #network: NetworkMonitor | undefined;
+  readonly #traffic: TrafficMonitor | undefined;
+  readonly #targets: TargetReporter | undefined;
   #sent: { digest: string; at: number } | undefined;
   #reported: { saving: string; at: number } | undefined;
   #requested: string | undefined;
@@ -67,6 +71,9 @@ export class Agent {
     this.#service =
       config.service &&
       new Service(config.service, terminal.env['RESTOW_API_KEY'], terminal.env['RESTOW_API_KEY_FILE']);
+    this.#traffic = config.traffic && new TrafficMonitor(config.traffic, this.#say);
+    this.#targets =
+      config.traffic && this.#service && new TargetReporter(this.#service, config.traffic, this.#say);
     this.#orders = new Orders(kube, connection, config, this.#service, terminal);
   }
 
@@ -78,9 +85,7 @@ export class Agent {
       // Without a sample, an agent that never uploads would raise no alert.
       SNAPSHOT_SENT.value ??= 0;
       const upload = async () => {
-        // A batch in progress has two copies of its pods.
-        const journal = await Journal.read(this.#kube);
-        if (journal?.progress.stage === undefined) await this.#send((await this.#view()).snapshot);
+        await this.#upload();
         return snapshotSeconds * 1000;
       };
       // The first upload creates the deployment.
@@ -91,9 +96,21 @@ export class Agent {
     await Promise.all(loops);
   }
 
+  /** Response times follow the snapshot, so that the plan for a missed target knows the latest latency. */
+  async #upload(): Promise<void> {
+    const journal = await Journal.read(this.#kube);
+    if (journal !== undefined) this.#targets?.noteRun();
+    // A batch in progress has two copies of its pods.
+    if (journal?.progress.stage !== undefined) return;
+    const { snapshot } = await this.#view();
+    await this.#send(snapshot);
+    if (this.#targets && !journal && !(await this.#orders.isUnderWay())) await this.#targets.report(snapshot);
+  }
+
   /** Takes the next step of the current plan, or waits for an approved one. */
   async #advance(signal: AbortSignal): Promise<number> {
     const outcome = await this.#orders.next(signal);
+    if (outcome === 'ended') this.#targets?.noteRun();
     // Nothing can be approved until the service has seen the cluster after a run.
     if (outcome === 'ended' && this.#service) await this.#send((await this.#view()).snapshot, true);
     return outcome === 'waiting' ? PAUSE_MS : POLL_MS;
@@ -163,10 +180,13 @@ export class Agent {
   }
 
   async #view(): Promise<ClusterView> {
+    // The calls can take minutes, so the cluster is read after them.
+    await this.#traffic?.refresh();
     const view = await this.#parts.viewCluster(this.#kube, this.#config, (text) =>
       this.#say(`Warning: ${text}`),
     );
-    return { ...view, snapshot: (await this.#network?.addTo(view.snapshot)) ?? view.snapshot };
+    const probed = (await this.#network?.addTo(view.snapshot)) ?? view.snapshot;
+    return { ...view, snapshot: (await this.#traffic?.addTo(probed, view.seen.collected)) ?? probed };
   }
 
   /** Asks the service for a plan, unless it has one for the same request. */

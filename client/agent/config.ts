@@ -57,6 +57,15 @@ export const Config = z.strictObject({
     })
     .optional(),
   network: MonitorConfig.optional(),
+  traffic: z
+    .strictObject({
+      enabled: z.boolean(),
+      responseWindow: z
+        .string()
+        .refine((text) => (parseDays(text) ?? 0) >= 10_000, 'not a duration of at least 10s, such as 5m')
+        .optional(),
+    })
+    .optional(),
   emptied: z.enum(['cluster-autoscaler', 'karpenter']).optional(),
   open: z.enum(['karpenter']).optional(),
   planning: PlanningSettings.optional(),
@@ -112,6 +121,13 @@ export interface Planning {
   readonly options: Options;
 }
 
+/** Where the agent reads calls, latency and response times. */
+export interface TrafficSettings extends UsageSettings {
+  readonly prometheus: string;
+  /** The time that each reported response time covers. */
+  readonly responseWindowMs: number;
+}
+
 /** The agent's configuration file. Nothing that a service says changes it. */
 export interface AgentConfig {
   /** Default: `approve`. */
@@ -124,6 +140,7 @@ export interface AgentConfig {
   readonly usage?: UsageSettings;
   /** If set, snapshots include the probes' measurements. */
   readonly network?: MonitorConfig;
+  readonly traffic?: TrafficSettings;
   readonly policy: Policy;
   /** When the cluster counts as unwell. */
   readonly health?: Pick<RunPolicy, 'healthQuery'> & { readonly maxUnreadyNodes?: string | undefined };
@@ -208,12 +225,16 @@ export function agentConfig(file: string): AgentConfig {
     ...DEFAULT_POLICY,
     ...config.policy,
   };
-  const { window, ...usage } = config.usage ?? {};
   const milliseconds = (text = '0s') => parseDays(text) ?? 0;
   const warnings = limits.namespaces
     .filter((name) => name !== '*' && /[*?[]/.test(name))
     .map((name) => `policy.namespaces: ${name} matches no namespace. List each name, or use * alone for all`);
-  const allowed = withinPolicy(options, optionsOfPolicy(config.policy), (text) => warnings.push(text));
+  // A service of an earlier release refuses `keepLatency`, even if it is false.
+  const { keepLatency = config.traffic?.enabled, ...allowed } = withinPolicy(
+    options,
+    optionsOfPolicy(config.policy),
+    (text) => warnings.push(text),
+  );
   const listed = pricesFile === undefined ? {} : pricesFrom(resolve(dirname(file), pricesFile));
   return {
     mode,
@@ -221,7 +242,7 @@ export function agentConfig(file: string): AgentConfig {
     snapshotSeconds,
     prices: { estimatePrices: true, ...listed, ...(config.prices as GivenPrices), ...conversion },
     prometheus,
-    usage: { ...usage, prometheus, windowMs: window === undefined ? undefined : parseUsageWindow(window) },
+    ...metricsOf(config),
     ...(network && { network }),
     // Most clusters need adoption: all before Kubernetes 1.36, and any with an autoscaled or GitOps workload.
     policy: { ...limits, adopt: limits.adopt ?? mode !== 'approve' },
@@ -235,7 +256,10 @@ export function agentConfig(file: string): AgentConfig {
       catalog,
       spot,
       arm,
-      options: overridden({ minimumSaving: { plan: minimumSaving }, workLimit }, allowed),
+      options: overridden(
+        { minimumSaving: { plan: minimumSaving }, workLimit, ...(keepLatency && { keepLatency }) },
+        allowed,
+      ),
     },
     terms: {
       ...(windows && { windows }),
@@ -248,6 +272,22 @@ export function agentConfig(file: string): AgentConfig {
     },
     ...(warnings.length > 0 && { warnings }),
   };
+}
+
+/** Usage and traffic share their window and selector. */
+function metricsOf({
+  prometheus,
+  usage: { window, ...given } = {},
+  traffic,
+}: Config): Pick<AgentConfig, 'usage' | 'traffic'> {
+  const usage = {
+    ...given,
+    prometheus,
+    windowMs: window === undefined ? undefined : parseUsageWindow(window),
+  };
+  if (!traffic?.enabled || prometheus === undefined) return { usage };
+  const responseWindowMs = parseDays(traffic.responseWindow ?? '5m') ?? 0;
+  return { usage, traffic: { ...usage, prometheus, responseWindowMs } };
 }
 
 /** The options that a policy states, without its defaults. */
@@ -274,11 +314,22 @@ function withAdvice({ path, code, message }: FoundError): string {
   return message;
 }
 
-function conflictsOf({ mode, service, catalog, open, emptied, usage, prometheus, policy }: Config): string[] {
+function conflictsOf({
+  mode,
+  service,
+  catalog,
+  open,
+  emptied,
+  usage,
+  traffic,
+  prometheus,
+  policy,
+}: Config): string[] {
   const acts = mode !== 'report';
   return [
     mode === 'approve' && !service && 'mode: approve needs a service, where plans are approved',
     usage?.source === 'prometheus' && !prometheus && 'usage.source: prometheus needs the URL in prometheus',
+    traffic?.enabled && !prometheus && 'traffic.enabled needs the URL in prometheus',
     policy.healthQuery && !prometheus && 'policy.healthQuery needs the URL in prometheus',
     policy.healthQuery && filters(policy.healthQuery) && `policy.healthQuery: ${FILTERING}`,
     acts && catalog && !open && 'catalog needs open: karpenter, to launch the new nodes',

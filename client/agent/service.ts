@@ -3,12 +3,20 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import type { JudgedLevel, Observation, ServiceLevel } from '../../src/network/service-levels.ts';
 import { Failure, unreachable } from '../terminal/failure.ts';
 
 /** A plan as `GET …/plans` lists it. */
 export interface Listed {
   readonly id: string;
   readonly claim?: { readonly number: number };
+}
+
+/** The answer to observations. */
+interface Judged {
+  readonly targets: readonly (JudgedLevel & { readonly warnings?: readonly string[] })[];
+  readonly outcome: string;
+  readonly plan?: string;
 }
 
 /** The result of a plan, as reported to the service. */
@@ -56,6 +64,14 @@ export class Service {
   async reportSaving(currency: string, monthlySaving: string): Promise<void> {
     const body = { currency, monthlySaving: monthlySaving.startsWith('-') ? '0' : monthlySaving };
     await this.#ask('PUT', '/reported-saving', { body });
+  }
+
+  async targets(): Promise<ServiceLevel[]> {
+    return ((await this.#ask('GET', '/targets')) as { targets: ServiceLevel[] }).targets;
+  }
+
+  async observe(observations: readonly Observation[]): Promise<Judged> {
+    return (await this.#ask('POST', '/observations', { body: { observations } })) as Judged;
   }
 
   /** Starts a plan for the latest snapshot. The deployment's own options take precedence, but cannot undo the damping. @returns its id */

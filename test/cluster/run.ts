@@ -8,6 +8,7 @@ import { testExtender } from './agent/extender.ts';
 import { testGuide } from './agent/guide.ts';
 import { testAgent } from './agent/plans.ts';
 import { testStateful } from './agent/stateful.ts';
+import { testTargets } from './agent/targets.ts';
 import { testUnattended } from './agent/unattended.ts';
 import { ADMISSION } from './busy/admission.ts';
 import { DATABASES, UNGATED_DATABASES } from './busy/databases.ts';
@@ -91,6 +92,7 @@ const PARTS = new Map<string, () => Promise<void>>([
     },
   ],
   ['automatic', () => testAutomatic(cases, isFull)],
+  ['targets', () => testTargets(cases)],
   ['stateful', () => testStateful(cases)],
   ['owners', () => playScenarios(cases, OWNERS, isFull, OWNERS_CLUSTER)],
   ['extender', () => testExtender(cases)],

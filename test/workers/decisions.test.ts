@@ -90,3 +90,26 @@ test('a compliance rule for an unknown workload is refused, and blocks plans onc
   expect(await observe(170_000)).toMatchObject({ outcome: 'options-unfit' });
   expect((await ask('GET', '/decisions')).body.items).toEqual([]);
 });
+
+const CALLS = {
+  calls: [{ from: 'A', to: 'B', stress: '1M' }],
+  latency: { pairs: [{ from: 'n1', to: 'n2', microseconds: 30_000 }] },
+};
+
+test.each([
+  ['lacks calls', {}, 'hybrid', 'A', [/no calls with traffic/]],
+  ['has no calls of its own', CALLS, 'hybrid', 'C', [/no calls from or to default\/C/]],
+  ['lacks latency', { calls: CALLS.calls }, 'hybrid', 'A', [/no latency/]],
+  ['only gets a cost plan', CALLS, undefined, 'A', [/auto plans for cost.*hybrid/]],
+  ['can be helped', CALLS, 'hybrid', 'A', undefined],
+])('the warnings of a missed target that %s', async (_, network, strategy, name, patterns) => {
+  await start({ targets: [{ name, maxMicroseconds: 1 }], ...(strategy && { options: { strategy } }) });
+  const workloads = [...snapshot.workloads, { name: 'C', requests: {}, replicas: { n1: 1 } }];
+  await ask('PUT', '/snapshot', { nodes: snapshot.nodes, workloads, ...network });
+  const { body } = await ask('POST', '/observations', {
+    observations: [{ name, sumMicroseconds: 9, count: 1 }],
+  });
+  expect(body.outcome).toBe('asked');
+  expect(body.targets[0].warnings).toEqual(patterns?.map((pattern) => expect.stringMatching(pattern)));
+  expect((await ask('GET', '/decisions')).body.items[0].missed).toEqual(body.targets);
+});

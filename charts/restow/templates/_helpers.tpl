@@ -100,6 +100,11 @@ lifecycle:
 {{- else if hasKey $config "network" }}
 {{- fail "agent.config.network needs probes: set probe.enabled" }}
 {{- end }}
+{{- if not (get ($config.traffic | default dict) "enabled") }}
+{{- $_ = unset $config "traffic" }}
+{{- else if not $config.prometheus }}
+{{- fail "agent.config.traffic.enabled needs the URL in agent.config.prometheus" }}
+{{- end }}
 {{- toYaml $config }}
 {{- end }}
 

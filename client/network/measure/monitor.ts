@@ -80,8 +80,9 @@ export class NetworkMonitor {
 }
 
 /** Keeps values that barely changed. Otherwise jitter would make every snapshot a new one. */
-export function withoutNoise({ latency, bandwidth }: Network, previous: Network): Network {
+export function withoutNoise({ latency, bandwidth, calls }: Network, previous: Network): Network {
   return {
+    ...(calls && { calls: steady(calls, previous.calls, (call) => Number(call.stress), 0) }),
     ...(latency && {
       latency: {
         ...latency,

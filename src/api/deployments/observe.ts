@@ -3,6 +3,7 @@ import type { Context } from 'hono';
 import { latestQuestion, planDeployment } from '../../jobs/plan-deployment.ts';
 import { unknownToCompliance, withCompliance } from '../../network/compliance.ts';
 import { judgeServiceLevels, type Observation, type Watch } from '../../network/service-levels.ts';
+import { targetWarnings } from '../../network/target-warnings.ts';
 import { addDecision, rememberWatch, targetsOf } from '../../store/deployment-targets.ts';
 import { drawId } from '../../store/draw-id.ts';
 import type { Statement } from '../../store/tenant-store.ts';
@@ -52,17 +53,22 @@ export async function observe(
     const asked = { ...request, snapshot: withCompliance(request.snapshot, compliance) };
     const [plan, job] = [drawId('dpl', service), drawId('job', service)];
     const made = { plan, job, createdAt, solverVersion: service.solverVersion };
+    const warningsOf = targetWarnings(request);
+    const explained = targets.map((target) => {
+      const warnings = target.kept === 'missed' ? warningsOf(target.name) : [];
+      return { ...target, ...(warnings.length > 0 && { warnings }) };
+    });
     const decision = {
       id: drawId('dec', service),
       deployment: deployment.id,
       createdAt,
-      missed: JSON.stringify(targets.filter(({ kept }) => kept === 'missed')),
+      missed: JSON.stringify(explained.filter(({ kept }) => kept === 'missed')),
       plan,
     };
     const statements = [
       ...planDeployment(store, known, asked, made, { sharesSnapshot: compliance.length === 0 }),
       addDecision(store, decision),
     ];
-    if (await remember(statements)) return { targets, outcome: 'asked', plan };
+    if (await remember(statements)) return { targets: explained, outcome: 'asked', plan };
   }
 }

@@ -16,7 +16,9 @@ const TargetName = z
   .string()
   .min(1)
   .max(253)
-  .describe('Name of a service or request path, as used in observations.');
+  .describe(
+    'Name of a service or request path, as used in observations. The agent observes targets that name a workload.',
+  );
 const Quantile = z.number().gt(0).lt(1);
 
 const ServiceLevel = z
@@ -97,6 +99,7 @@ const JudgedTarget = z
       .enum(KEPT)
       .describe('`near`: met by less than `hysteresisPercent`. `unknown`: no matching observation.'),
     microseconds: Microseconds.optional().describe('The observed value, rounded down.'),
+    warnings: z.array(z.string()).optional().describe('Why the plan that this miss triggered may not help.'),
   })
   .meta({ id: 'JudgedTarget' });
 

@@ -6,7 +6,7 @@ import { countReplicas } from '../replicas/placement.ts';
 import { type Call, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 
 /** Strategies that optimize for traffic. */
-const BY_TRAFFIC: ReadonlySet<string> = new Set([
+export const BY_TRAFFIC: ReadonlySet<string> = new Set([
   'call-graph-aware',
   'latency-aware',
   'bandwidth-aware',

@@ -1,0 +1,68 @@
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import type { Observation } from '../../src/network/service-levels.ts';
+import { workloadOfTarget } from '../../src/network/target-warnings.ts';
+import { serverText } from '../cluster/prometheus.ts';
+import { responseTime } from '../cluster/response-times.ts';
+import type { TrafficSettings } from './config.ts';
+import { NewWarnings } from './new-warnings.ts';
+import type { Service } from './service.ts';
+
+type Warn = (text: string) => void;
+
+/** Reports response times from Prometheus for the deployment's targets. The service decides whether to plan. */
+export class TargetReporter {
+  readonly #service: Service;
+  readonly #settings: TrafficSettings;
+  readonly #say: (line: string) => void;
+  readonly #warnings: NewWarnings;
+  #quietUntil = 0;
+
+  constructor(service: Service, settings: TrafficSettings, say: (line: string) => void) {
+    this.#service = service;
+    this.#settings = settings;
+    this.#say = say;
+    this.#warnings = new NewWarnings(say);
+  }
+
+  /** Skips one window, because requests from before a run's end would trigger a second plan for the same miss. */
+  noteRun(): void {
+    this.#quietUntil = Date.now() + this.#settings.responseWindowMs;
+  }
+
+  /** A failure is only a warning, and leaves the targets unknown. @param snapshot the one that the service has */
+  async report(snapshot: Snapshot): Promise<void> {
+    if (Date.now() < this.#quietUntil) return;
+    await this.#warnings.of((warn) =>
+      this.#send(snapshot, warn).catch((error: Error) =>
+        warn(`response times were not reported: ${error.message}`),
+      ),
+    );
+  }
+
+  async #send(snapshot: Snapshot, warn: Warn): Promise<void> {
+    const observations = await this.#observations(snapshot, warn);
+    if (observations.length === 0) return;
+    const { targets, outcome, plan } = await this.#service.observe(observations);
+    if (outcome === 'options-unfit')
+      warn("a target is missed, but the targets' options or compliance rules do not fit the cluster");
+    if (plan === undefined) return;
+    for (const { name, kept, microseconds = 0, warnings = [] } of targets) {
+      if (kept === 'missed')
+        this.#say(`The target ${name} is missed at ${microseconds / 1000} ms. Requested the plan ${plan}`);
+      for (const text of warnings) warn(text);
+    }
+  }
+
+  async #observations(snapshot: Snapshot, warn: Warn): Promise<Observation[]> {
+    const { prometheus, selector, responseWindowMs: windowMs } = this.#settings;
+    const observations: Observation[] = [];
+    for (const { name, quantile } of await this.#service.targets()) {
+      const workload = workloadOfTarget(snapshot, name);
+      const time = workload && (await responseTime(prometheus, { workload, quantile, windowMs, selector }));
+      const why = workload ? 'Prometheus has no recent requests to it' : "it is no workload's NAMESPACE/NAME";
+      if (time) observations.push({ name, ...time });
+      else warn(`the target ${serverText(name)} is not observed: ${why}`);
+    }
+    return observations;
+  }
+}

@@ -1,0 +1,96 @@
+import { billFor } from '../../src/model/check/bill.ts';
+import { withOpenable } from '../../src/model/options/openable.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import type { Solved } from '../../src/planning/solve-request.ts';
+import { withTrafficPrices } from '../../src/planning/traffic-prices.ts';
+import type { Collected } from '../cluster/collect.ts';
+import { measuredLatency, type Network, withNetwork } from '../cluster/network.ts';
+import { measuredCalls } from '../cluster/traffic.ts';
+import { afterSlots } from '../execute/plan/approval.ts';
+import { withoutNoise } from '../network/measure/monitor.ts';
+import { Failure } from '../terminal/failure.ts';
+import type { TrafficSettings } from './config.ts';
+import { NewWarnings } from './new-warnings.ts';
+
+/** The queries for calls are heavy, and their means change slowly. */
+const REFRESH_MS = 3_600_000;
+
+/** Adds the calls and the latency that Prometheus knows to the agent's snapshots. */
+export class TrafficMonitor {
+  readonly #settings: TrafficSettings;
+  readonly #warnings: Record<'calls' | 'snapshot', NewWarnings>;
+  #calls: Network = {};
+  #latency: Network = {};
+  #due = 0;
+  #reading: Promise<void> | undefined;
+
+  constructor(settings: TrafficSettings, say: (line: string) => void) {
+    this.#settings = settings;
+    this.#warnings = { calls: new NewWarnings(say), snapshot: new NewWarnings(say) };
+  }
+
+  /**
+   * Reads the calls if they are due.
+   * @throws Failure if the calls have never been read, because a plan without them could separate their workloads
+   */
+  async refresh(): Promise<void> {
+    // The agent's loops share one reading.
+    if (Date.now() >= this.#due)
+      this.#reading ??= this.#warnings.calls
+        .of((warn) => this.#readCalls(warn))
+        .finally(() => {
+          this.#reading = undefined;
+        });
+    await this.#reading;
+  }
+
+  /**
+   * The result has no traffic prices. With them, plans would gather pods in one zone after every rollout.
+   * @param snapshot keeps its latency, if the probes have measured one
+   */
+  async addTo({ trafficPrices: _, ...snapshot }: Snapshot, collected: Collected): Promise<Snapshot> {
+    return this.#warnings.snapshot.of(async (warn) => {
+      const { prometheus, selector } = this.#settings;
+      const measured = snapshot.latency?.pairs.length
+        ? {}
+        : await measuredLatency(prometheus, snapshot, collected, warn, selector);
+      this.#latency = withoutNoise(measured, this.#latency);
+      const joined = withNetwork(snapshot, { ...this.#calls, ...this.#latency });
+      if (joined.calls?.length === 0) warn("no call in Prometheus is between this cluster's workloads");
+      if (joined.calls?.length && !joined.latency?.pairs.length)
+        warn(
+          'no latency is measured, so under keepLatency pods with calls stay in their zones. Set probe.enabled in the chart.',
+        );
+      return joined;
+    });
+  }
+
+  async #readCalls(warn: (text: string) => void): Promise<void> {
+    const calls = await measuredCalls(this.#settings.prometheus, this.#settings, warn).catch(
+      (error: Error) => {
+        const text = `traffic is unknown: ${error.message}`;
+        if (!this.#calls.calls) throw new Failure(text);
+        warn(text);
+        return [];
+      },
+    );
+    if (calls.length === 0) {
+      if (this.#calls.calls) warn('the agent keeps the calls that it read last');
+      return;
+    }
+    this.#calls = withoutNoise({ calls }, this.#calls);
+    // After its first scrape, a call is known but its traffic is not.
+    if (calls.some(({ stress }) => stress !== undefined)) this.#due = Date.now() + REFRESH_MS;
+  }
+}
+
+/** What a plan adds to the hourly traffic bill, if it was made without traffic prices. A fall counts as 0. */
+export function addedTrafficCost(
+  { request: { snapshot }, plan }: Solved,
+  { trafficPrices }: Snapshot,
+): bigint {
+  if (!snapshot.calls?.length || snapshot.trafficPrices) return 0n;
+  const before = withTrafficPrices({ ...withOpenable(snapshot, plan.options.openable), trafficPrices });
+  const rise = billFor(afterSlots(before, plan.slots), []) - billFor(before, []);
+  return rise > 0n ? rise : 0n;
+}
