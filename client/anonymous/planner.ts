@@ -2,19 +2,21 @@ import { poolNameOf } from '../../src/model/options/openable.ts';
 import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { Move, Plan, PlanClaim } from '../../src/model/plan.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
+import type { LabelSelector } from '../../src/model/scheduling/pod-scheduling.ts';
 import type { Planner, RequestBody } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
 import { InvalidRequest } from '../terminal/input-errors.ts';
 import { sparingCommitments } from './commitments.ts';
 import { fields, type Rename, same } from './fields.ts';
 import { keepPseudonyms, revealed } from './pseudonyms.ts';
-import { labels } from './scheduling.ts';
+import { selector as labelSelector, labels } from './scheduling.ts';
 import { anonymized, nodeCopy, renamedWorkload } from './snapshot.ts';
 
 /** The options that name nodes or workloads. */
 const CHOICES = ['include', 'exclude', 'keep', 'drain', 'evacuate', 'reserve'] as const;
 type Choice = { readonly [List in 'nodes' | 'workloads' | 'namespaces']?: readonly string[] } & {
   readonly selector?: Record<string, string>;
+  readonly matchExpressions?: LabelSelector['matchExpressions'];
 };
 
 /** Wraps a planner so that it sees only pseudonyms. Real names are restored in its answers and messages. */
@@ -72,13 +74,14 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
   const named = CHOICES.flatMap((option) => {
     const choice = (options as Partial<Record<(typeof CHOICES)[number], Choice | 'none'>>)[option];
     if (choice === undefined || choice === 'none') return [];
-    const { nodes, workloads, namespaces, selector } = choice;
+    const { nodes, workloads, namespaces, selector, matchExpressions } = choice;
     return [
       [
         option,
         {
           ...choice,
           ...(selector && { selector: labels(rename)(selector) }),
+          ...(matchExpressions && labelSelector(rename)({ matchExpressions })),
           ...(nodes && { nodes: nodes.map((name) => rename('node', name)) }),
           ...(namespaces && { namespaces: namespaces.map((name) => rename('namespace', name)) }),
           ...(workloads && { workloads: workloads.map((ref) => renamedWorkload(rename, ref)) }),

@@ -67,7 +67,7 @@ export function affinity(rename: Rename) {
   });
 }
 
-function selector(rename: Rename) {
+export function selector(rename: Rename) {
   return fields<LabelSelector>({
     matchLabels: labels(rename),
     matchExpressions: list((one) => ({

@@ -4,6 +4,7 @@ import { evacuatedNodes } from '../../src/model/options/node-choice.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { drainHeadline, drainObstacles } from '../../src/planning/report/drain.ts';
+import { SELECTOR_PREFIX } from '../../src/planning/settings/node-selection.ts';
 import { TERMS_FLAGS } from '../between/run-policy.ts';
 import { connect } from '../cluster/source.ts';
 import { EXECUTION_FLAGS, type ExecutionValues, execute, takeOverJournal } from '../execute/executing.ts';
@@ -49,12 +50,12 @@ const NO_LIMIT_S = 365 * 86_400;
 
 export const drain: Command = {
   summary: 'Empty nodes for maintenance, starting new pods first',
-  help: `kubectl restow drain NODE... | -l KEY=VALUE [options]
+  help: `kubectl restow drain NODE... | -l SELECTOR [options]
 
 Cordons the nodes, moves their pods and waits for their Jobs. It removes no node. The exit code is 0
 only if each node ends empty and cordoned. Run it again to continue after an interruption.
 
-  -l, --selector KEY=VALUE,...  drain the nodes that have all of these labels
+  -l, --selector SELECTOR  drain the nodes that match, such as 'pool=blue,zone in (a,b),!gpu'
   -y, --yes            skip the confirmation prompt
   --dry-run[=server]   change nothing; with =server, also check your permissions
   --timeout DURATION   pause after this time, such as 30m (default: never)
@@ -82,9 +83,9 @@ As in apply: --member-wait, --step, --ready-timeout, --eviction-timeout, --adopt
 function selectionOf(names: readonly string[], selector: string | undefined): string {
   if (names.length > 0 === (selector !== undefined))
     throw new UsageError('name the nodes, or select them with -l');
-  if (selector === undefined ? names.join().includes('=') : !selector.includes('='))
-    throw new UsageError('select nodes by their labels with -l KEY=VALUE');
-  return selector ?? names.map((name) => name.replace(/^nodes?\//, '')).join();
+  if (selector !== undefined) return SELECTOR_PREFIX + selector;
+  if (/[=!(:]/.test(names.join())) throw new UsageError('select nodes by their labels with -l KEY=VALUE');
+  return names.map((name) => name.replace(/^nodes?\//, '')).join();
 }
 
 function timeoutOf(text = '0'): number {

@@ -128,7 +128,7 @@ const ENTRIES: Modules = {
     'warning-text',
     'wording',
   ],
-  'src/planning/settings': ['combine', 'definition', 'flags', 'short-forms', 'text'],
+  'src/planning/settings': ['combine', 'definition', 'flags', 'node-selection', 'short-forms', 'text'],
   'src/planning/usage': ['prometheus'],
   'src/planning/what-if': ['manifests'],
   'src/solver': ['highs', 'rng', 'run-strategy', 'solve-step', 'solve', 'strategies', 'version'],

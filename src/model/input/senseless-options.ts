@@ -1,3 +1,4 @@
+import { isSelected, selectedKeys } from '../options/node-choice.ts';
 import { isInPool } from '../options/pools.ts';
 import type { Options } from '../options.ts';
 import { type ErrorList, show } from './error-list.ts';
@@ -67,14 +68,26 @@ export function impossibleEvacuation(options: Options, errors: ErrorList, snapsh
   const { evacuate, drain, makeRoom, minimumSaving, target, include, exclude } = options;
   const nodes = nodesOf(snapshot);
   if (evacuate === undefined || !isWhole(snapshot, 'nodes', nodes)) return;
-  const { nodes: named = [], selector } = evacuate;
+  const { nodes: named = [], selector, matchExpressions = [] } = evacuate;
+  const isByLabel = selectedKeys(evacuate).length > 0;
   const selected = nodes.flatMap(
-    (node) => (selector && isInPool(selector, { labels: labelsOf(node) }) && text(node, 'name')) || [],
+    (node) => (isSelected(evacuate, { labels: labelsOf(node) }) && text(node, 'name')) || [],
   );
-  if (selector ? Object.keys(selector).length === 0 : named.length === 0)
+  if (!isByLabel && (selector || named.length === 0))
     errors.add(['evacuate'], 'required', () => 'name a node or a label');
-  else if (selector && selected.length === 0)
-    errors.add(['evacuate', 'selector'], 'unknown-node', () => 'no node matches these labels');
+  else if (isByLabel && selected.length === 0)
+    errors.add(
+      ['evacuate', selector ? 'selector' : 'matchExpressions'],
+      'unknown-node',
+      () => 'no node matches these labels',
+    );
+  for (const [i, { operator, values = [] }] of matchExpressions.entries())
+    if (operator.endsWith('In') !== values.length > 0)
+      errors.add(
+        ['evacuate', 'matchExpressions', i],
+        'contradiction',
+        () => 'In and NotIn need values, and the other operators take none',
+      );
   const all = new Set([...named, ...selected]);
   const takingPart = new Set(include?.nodes ?? all).difference(new Set(exclude?.nodes));
   for (const name of all.difference(takingPart))

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { byName } from '../replicas/placement.ts';
-import type { Snapshot } from '../snapshot.ts';
+import { meets } from '../scheduling/node-selection.ts';
+import { LabelSelector } from '../scheduling/pod-scheduling.ts';
+import type { Node, Snapshot } from '../snapshot.ts';
 import { NodeName } from '../values/names.ts';
 import { isInPool, Pool, Pools } from './pools.ts';
 
@@ -24,6 +26,9 @@ export const Evacuate = z
   .strictObject({
     nodes: nodes.optional(),
     selector: Pool.shape.selector.optional().describe('Also the nodes that have all of these labels.'),
+    matchExpressions: LabelSelector.shape.matchExpressions.describe(
+      'Also the nodes that meet all of these requirements. With `selector`, a node must match both.',
+    ),
   })
   .meta({
     id: 'Evacuate',
@@ -32,14 +37,23 @@ export const Evacuate = z
   });
 export type Evacuate = z.infer<typeof Evacuate>;
 
-export function evacuatedNodes(
-  { nodes: all }: Snapshot,
-  { nodes: named = [], selector }: Evacuate = {},
-): string[] {
-  return [...named, ...all.flatMap((node) => (selector && isInPool(selector, node) ? node.name : []))];
+export function evacuatedNodes({ nodes: all }: Snapshot, evacuate: Evacuate = {}): string[] {
+  return [...(evacuate.nodes ?? []), ...all.flatMap((node) => (isSelected(evacuate, node) ? node.name : []))];
 }
 
-/** The options' selectors of nodes, whose labels a conversion must keep. The options may still be invalid. */
+export function selectedKeys({ selector = {}, matchExpressions = [] }: Evacuate = {}): string[] {
+  return [...Object.keys(selector), ...matchExpressions.map(({ key }) => key)];
+}
+
+/** Without any requirement on labels, no node is selected. */
+export function isSelected(evacuate: Evacuate, node: Pick<Node, 'labels'>): boolean {
+  if (selectedKeys(evacuate).length === 0) return false;
+  const { selector = {}, matchExpressions = [] } = evacuate;
+  const labels = new Map(Object.entries(node.labels ?? {}));
+  return isInPool(selector, node) && matchExpressions.every((each) => meets(each, labels.get(each.key)));
+}
+
+/** The options' selectors of nodes, whose label keys a conversion must keep. The options may still be invalid. */
 export function nodeSelectorsOf({
   pools,
   evacuate,
@@ -47,8 +61,8 @@ export function nodeSelectorsOf({
   pools?: unknown;
   evacuate?: unknown;
 } = {}): Pick<Pool, 'selector'>[] {
-  const selector = Evacuate.safeParse(evacuate).data?.selector;
-  return [...(Pools.safeParse(pools).data ?? []), ...(selector ? [{ selector }] : [])];
+  const keys = selectedKeys(Evacuate.safeParse(evacuate).data);
+  return [...(Pools.safeParse(pools).data ?? []), ...keys.map((key) => ({ selector: { [key]: '' } }))];
 }
 
 /** Whether the options ask for something other than a saving, so that no node is removed. */

@@ -1,4 +1,5 @@
 /** What a report says about `drain` and `evacuate`: whether the nodes get empty, and what stands in the way. */
+
 import { aboutReason, REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
 import { type DrainTrial, tryDrain } from '../../model/check/drain-trial.ts';
 import { withoutPlaceholders } from '../../model/options/placeholders.ts';
@@ -17,10 +18,15 @@ import type { Rule } from '../../model/violation.ts';
 import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
 import { pinCodesOf } from '../older-files.ts';
 import type { Solved } from '../solve-request.ts';
+import type { Risk } from './format.ts';
+import { type Reader, settingNames } from './setting-names.ts';
 import { downtimeText, plain, sentence, someOf } from './wording.ts';
 
+/** The setting that lifts an obstacle, for the command and for the API. */
+type Remedy = Pick<Risk, 'flags' | 'options'>;
+
 /** Something that keeps a named node in use. */
-export interface DrainObstacle {
+export interface DrainObstacle extends Remedy {
   /** A pin's code, a rule, `recreate`, `excluded`, `room` or `unknown`. */
   readonly cause: string;
   /** Pods as `namespace/name`, or the rule's subjects. */
@@ -28,11 +34,13 @@ export interface DrainObstacle {
   readonly message: string;
 }
 
-const LIFTING: Partial<Record<Rule, string>> = {
-  reserve: '--reserve none',
-  'keep-majority': '--allow-majority',
-  'keep-spread': '--pack',
-  'replica-load': '--allow-overload',
+type Cause = [cause: string, why: string, remedy?: Remedy];
+
+const LIFTING: Partial<Record<Rule, Remedy>> = {
+  reserve: { flags: ['--reserve', 'none'], options: { reserve: 'none' } },
+  'keep-majority': { flags: ['--allow-majority'], options: { keepMajority: false } },
+  'keep-spread': { flags: ['--pack'], options: { keepSpread: false } },
+  'replica-load': { flags: ['--allow-overload'], options: { keepLoad: false } },
 };
 /** `apply` cannot move these pods, even if a plan does. */
 const BY_HAND: readonly string[] = ['job', 'owner-unknown'];
@@ -66,7 +74,12 @@ export function drainObstacles({ request, plan }: Solved): DrainObstacle[] {
     Map.groupBy(held, ({ why }) => why),
     ([why, pods]) => {
       const subjects = pods.map(({ pod }) => pod);
-      return { cause: pods[0].cause, subjects, message: `${someOf(subjects, 60)}: ${why}` };
+      return {
+        cause: pods[0].cause,
+        subjects,
+        ...pods[0].remedy,
+        message: `${someOf(subjects, 60)}: ${why}`,
+      };
     },
   );
   const others = [...nodes.difference(new Set(held.map(({ node }) => node)))];
@@ -77,6 +90,7 @@ export function drainObstacles({ request, plan }: Solved): DrainObstacle[] {
     ([cause, all]) => ({
       cause,
       subjects: all.map(({ subject }) => subject),
+      ...LIFTING[cause],
       message: `${sentence(`the rule ${cause} blocks it: ${all[0].message}`)}${liftedBy(LIFTING[cause])}`,
     }),
   );
@@ -85,22 +99,27 @@ export function drainObstacles({ request, plan }: Solved): DrainObstacle[] {
   return [...ofPods, ...(found.length > 0 ? found : [{ cause: 'unknown', subjects: others, message }])];
 }
 
-function liftedBy(flags: string | false | undefined): string {
-  return flags ? ` To allow it, use ${flags}.` : '';
+function liftedBy({ flags }: Remedy = {}, reader?: Reader): string {
+  return flags ? ` To allow it, use ${settingNames(reader, ...flags)}.` : '';
+}
+
+/** A risk's message, with the reader's name for the setting that lifts it. */
+export function obstacleText(risk: Risk, reader: Reader): string {
+  return risk.message.replace(liftedBy(risk), () => liftedBy(risk, reader));
 }
 
 function heldPods(
   snapshot: Snapshot,
   { options }: Plan,
   nodes: ReadonlySet<string>,
-): { pod: string; node: string; cause: string; why: string }[] {
+): { pod: string; node: string; cause: string; why: string; remedy: Remedy | undefined }[] {
   const mayNotRestart = forbiddenRestarts(snapshot, options);
   const replicated = restartGroups(snapshot);
   const unready = new Set(snapshot.nodes.flatMap(({ name, ready }) => (ready === false ? name : [])));
   const unsupported = new Map(
     snapshot.defaults?.unsupported?.map(({ workload, reason }) => [refKey(workload), reason]),
   );
-  const causesOf = (workload: Workload, replica: Replica): [cause: string, why: string][] => {
+  const causesOf = (workload: Workload, replica: Replica): Cause[] => {
     const key = workloadKey(workload);
     if (unready.has(replica.node))
       return [['node-not-ready', 'Its node is not Ready, so it cannot be stopped safely.']];
@@ -115,25 +134,29 @@ function heldPods(
     replicasOf(workload)
       .filter(({ node }) => nodes.has(node))
       .flatMap((replica) =>
-        causesOf(workload, replica).map(([cause, why]) => ({
+        causesOf(workload, replica).map(([cause, why, remedy]) => ({
           pod: `${workload.namespace ?? 'default'}/${replica.name}`,
           node: replica.node,
           cause,
-          why,
+          why: why + liftedBy(remedy),
+          remedy,
         })),
       ),
   );
 }
 
 /** No flag is suggested while a second restart could cost the group its majority. */
-function restartText(workload: Workload, isReplicated: boolean): [string, string] {
+function restartText(workload: Workload, isReplicated: boolean): Cause {
   if (replicasOf(workload).some((each) => pinCodesOf(each).includes('not-ready')))
     return ['not-ready', 'It must restart to move, and another replica is not Ready.'];
-  const flags = isReplicated ? `--restarts ${restartsFor([workload])}` : '--allow-recreate';
-  return ['recreate', `It must restart to move.${liftedBy(flags)}`];
+  const restarts = restartsFor([workload]);
+  const remedy = isReplicated
+    ? { flags: ['--restarts', restarts], options: { restarts } }
+    : { flags: ['--allow-recreate'], options: { allowRecreate: true } };
+  return ['recreate', 'It must restart to move.', remedy];
 }
 
-function pinsOf(replica: Replica): [string, string][] {
+function pinsOf(replica: Replica): Cause[] {
   const codes = REASON_CODES.filter((code) => pinCodesOf(replica).includes(code));
   // A Job's other pins end with it.
   if (codes.includes('job')) return [pinText('job')];
@@ -142,12 +165,11 @@ function pinsOf(replica: Replica): [string, string][] {
     : [['pinned', sentence(replica.movableReason ?? 'the snapshot pins it')]];
 }
 
-function pinText(code: ReasonCode): [string, string] {
+function pinText(code: ReasonCode): Cause {
   const isLiftable = POLICY_PINS.some((pin) => pin === code) && !BY_HAND.includes(code);
-  return [
-    code,
-    `${aboutReason(code)}${isLiftable ? liftedBy(`--unpin ${code}`) : ` ${sentence(remedyFor(code))}`}`,
-  ];
+  return isLiftable
+    ? [code, aboutReason(code), { flags: ['--unpin', code], options: { unpin: [code] } }]
+    : [code, `${aboutReason(code)} ${sentence(remedyFor(code))}`];
 }
 
 function lackOfRoom({ workloads }: Snapshot, unplaced: DrainTrial['unplaced']): DrainObstacle[] {

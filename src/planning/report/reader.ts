@@ -1,6 +1,7 @@
 /** A report's texts name settings by their flags. The page and the agent word them anew, from the report's facts. */
 
 import { headlineOf, tightPacking } from './advice.ts';
+import { obstacleText } from './drain.ts';
 import type { Next, Report, Step } from './format.ts';
 import { needsFields } from './needs.ts';
 import { isSetback, NAMES } from './risks.ts';
@@ -30,7 +31,10 @@ function wordedFor(reader: Reader, given: Report): Report {
     headline: headlineOf(report),
     facts: factsOf(report),
     caveats: caveatsOf(report),
-    risks: given.risks.map((risk) => ({ ...risk, message: messages.get(risk.code) ?? risk.message })),
+    risks: given.risks.map((risk) => ({
+      ...risk,
+      message: messages.get(risk.code) ?? obstacleText(risk, reader),
+    })),
   };
 }
 

@@ -177,7 +177,7 @@ export function risksOf(
       'plan',
       (plan.violations ?? []).map(({ message }) => ['broken-rule', message]),
     ),
-    ...from('plan', ofDrain(solved)),
+    ...drainObstacles(solved).map((obstacle): Risk => ({ code: 'unmet', source: 'plan', ...obstacle })),
     ...from('input', [
       [
         'partial-dump',
@@ -227,10 +227,6 @@ export function risksOf(
       ...(wipesUnpinned(solved) ? [] : [wiping(solved, ', as in a rollout')]),
     ]),
   ];
-}
-
-function ofDrain(solved: Solved): Entry[] {
-  return drainObstacles(solved).map(({ cause, subjects, message }) => ['unmet', message, subjects, cause]);
 }
 
 /** @param isAutoscaled selects the events that only wait for an autoscaler, or else the others */

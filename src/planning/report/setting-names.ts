@@ -5,6 +5,8 @@ export type Reader = NonNullable<Report['reader']>;
 
 /** By flag: its control on the page, and its key in the agent's config. `$` is the flag's value. */
 const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
+  '--allow-majority': { page: 'the option keepMajority: false', agent: 'planning.keepMajority: false' },
+  '--allow-overload': { page: 'the option keepLoad: false', agent: 'planning.keepLoad: false' },
   '--allow-recreate': { page: '"Allow restarts with downtime"', agent: 'policy.allowRecreate: true' },
   '--alpha': { page: '"Goal"', agent: 'planning.alpha' },
   '--alpha $': { page: '"Lowest cost"', agent: 'planning.alpha: $' },
@@ -17,6 +19,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   '--keep-latency': { page: '"Keep calls as fast"', agent: 'planning.keepLatency: true' },
   '--make-room': { page: '"Make room"', agent: 'policy.makeRoom: true' },
   '--open': { page: 'restow apply --open', agent: 'karpenter.enabled' },
+  '--pack': { page: 'the option keepSpread: false', agent: 'planning.keepSpread: false' },
   '--preference-price': { page: 'preferencePrice', agent: 'planning.preferencePrice' },
   '--preference-price $': { page: 'the option preferencePrice: $', agent: 'planning.preferencePrice: $' },
   '--prometheus URL': { page: 'Prometheus, through the command', agent: 'prometheus' },

@@ -3,10 +3,10 @@
 import type { z } from 'zod';
 import { ReadError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
-import type { Evacuate } from '../../model/options/node-choice.ts';
 import type { Pool } from '../../model/options/pools.ts';
 import { FURTHER_STEP_IDS } from '../../model/options/steps.ts';
 import { LATENCY_MODES, Options, STRATEGY_CHOICES } from '../../model/options.ts';
+import { evacuationOf } from './node-selection.ts';
 import { fromText, required, UnexpectedText } from './text.ts';
 
 /** An option, or one field of it. */
@@ -94,7 +94,7 @@ const NAMED_FLAGS = {
     ...option(
       'evacuate',
       'A,B',
-      'only empty these nodes, or those with the labels KEY=VALUE,…; exit 1 if that fails',
+      'only empty these nodes, or those of a label selector; exit 1 if that fails',
     ),
     read: evacuationOf,
   },
@@ -234,16 +234,6 @@ function valueOf({ sets, read }: OptionFlag, given: unknown): unknown {
     field ? (required(schema) as z.core.$ZodObject)._zod.def.shape[field] : schema,
     given as string,
   );
-}
-
-function evacuationOf(text: string): Evacuate {
-  const parts = text.split(',').map((part) => part.trim());
-  if (!/[=!(]/.test(text)) return { nodes: parts };
-  const pairs = parts.map((part) => /^([^=!\s]+)==?([^=]*)$/.exec(part)?.slice(1) ?? []);
-  const selector = Object.fromEntries(pairs);
-  if (pairs.some(({ length }) => length === 0) || Object.keys(selector).length < pairs.length)
-    throw new UnexpectedText('node names, or labels such as pool=blue,zone=a');
-  return { selector };
 }
 
 function poolOf(text: string, index: number): Pool {

@@ -1,7 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { planCommand } from '../../../client/commands/plan.ts';
+import { embedded } from '../../../client/planner/embedded.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
+import { forPage } from '../../../src/planning/report/reader.ts';
+import { reportOn } from '../../../src/planning/report/report.ts';
+import { appOn, zonedNodes } from '../../generate/zone-outage.ts';
 import { budget, deployment, list, node, statefulSet } from '../../kubernetes/objects.ts';
 
 const nodes = (names: string, pool = 'blue') =>
@@ -77,6 +81,37 @@ describe('--evacuate', () => {
     expect(slots.flatMap(({ moves }) => moves.map(({ to }) => to)).sort()).toEqual([...'xxyyzz']);
   });
 
+  test.each([
+    ['pool==blue', 'a'],
+    ['pool != blue', 'bcd'],
+    ['pool in (blue, red)', 'ac'],
+    ['pool notin (blue,red),pool', 'b'],
+    ['!pool', 'd'],
+    ['label:pool', 'abc'],
+  ])('selects %s as kubectl does', async (selector, names) => {
+    const dump = list(
+      nodes('a'),
+      nodes('b', 'green'),
+      nodes('c', 'red'),
+      node('d'),
+      deployment('web', ['a']),
+    );
+    const { stdout } = await planCommand(['dump.json', '--evacuate', selector, '-o', 'json'], () =>
+      JSON.stringify(dump),
+    );
+    expect(JSON.parse(stdout).options.evacuate.nodes).toEqual([...names]);
+  });
+
+  test('gives API callers the option that lifts an obstacle, and the page its own name for it', async () => {
+    const request = {
+      snapshot: { nodes: zonedNodes('a1 a2'), workloads: [appOn('web', 'a1 a2')] },
+      options: { evacuate: { nodes: ['a1'] } },
+    };
+    const report = reportOn({ request, plan: await embedded.plan(request) });
+    expect(report.risks?.[0]).toMatchObject({ flags: ['--pack'], options: { keepSpread: false } });
+    expect(forPage(report).risks?.[0].message).toMatch(/use the option keepSpread: false\.$/);
+  });
+
   const pinned = deployment('web', ['a'], { annotations: { 'restow.dev/movable': 'false' } });
   test.each([
     ['a pin', list(nodes('ab'), pinned), 'a', 'shop/web-0', '--unpin opted-out'],
@@ -112,7 +147,9 @@ describe('--evacuate', () => {
   test.each([
     ['x', 'unknown node "x"'],
     ['pool=red', 'no node matches'],
-    ['pool!=red', 'labels such as'],
+    ['pool=(red', 'a label selector such as'],
+    ['label:', 'a label selector such as'],
+    ['!pool', 'no node matches'],
     ['a --drain b', 'cannot be combined'],
     ['pool=blue --exclude-nodes a', 'is excluded'],
   ])('refuses %s', async (flags, message) => {
