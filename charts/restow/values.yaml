@@ -72,6 +72,8 @@ agent:
       allowUnprotected: true
       # Move pods so that Pending pods start, and so that rollouts have room again.
       makeRoom: false
+      # Spread replicas again, such as after a zone's outage. Consolidation then keeps zones even.
+      rebalance: false
       # Whether the agent may create pods. Needed before Kubernetes 1.36, and for HPA and GitOps workloads.
       # The default is true in automatic mode and false in approve mode.
       adopt: null

@@ -75,6 +75,7 @@ export const Config = z.strictObject({
     allowRecreate: z.boolean().optional(),
     adopt: z.boolean().optional(),
     makeRoom: z.boolean().optional(),
+    rebalance: z.boolean().optional(),
     allowUnprotected: z.boolean().optional(),
     movesPerSlot: z.int().min(1).optional(),
     movesPerDay: z.int().min(1).optional(),
@@ -300,6 +301,7 @@ function optionsOfPolicy(policy: Config['policy']): Options {
     allowRecreate,
     ...(nodesPerSlot !== undefined && { budgets: { nodesPerSlot } }),
     ...(reserve !== undefined && { reserve }),
+    ...(policy.rebalance && { keepSpread: true, keepZoneBalance: true }),
   };
 }
 

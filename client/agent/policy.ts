@@ -19,6 +19,8 @@ export interface Policy {
   readonly allowUnprotected?: boolean | undefined;
   /** Whether the agent moves pods so that Pending ones start, and so that rollouts have room again. */
   readonly makeRoom?: boolean | undefined;
+  /** Whether the agent spreads replicas again and meets latency limits, as the option of that name does. */
+  readonly rebalance?: boolean | undefined;
   /** Most replicas that move at once. Larger slots are split. */
   readonly movesPerSlot?: number | undefined;
   /** Most replicas that are moved within 24 hours. */

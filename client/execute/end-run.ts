@@ -68,7 +68,7 @@ export async function endRun(
   const isIncomplete = isMissed || unused.length > 0 || approval.drain.some((node) => kept.has(node));
   const isFromLoad = !isMissed && approval.drain.every((node) => !kept.has(node) || needed.has(node));
   const shortfall = isIncomplete
-    ? [...(approval.room?.isGoal ? [] : [saving]), ...reasons].join('; ').slice(0, 2000)
+    ? [...(onlyMoves(approval) ? [] : [saving]), ...reasons].join('; ').slice(0, 2000)
     : undefined;
   if (shortfall !== journal.progress.shortfall || Object.keys(skipped).length > 0)
     await journal.write({ shortfall, skipped: {} });
@@ -79,10 +79,14 @@ export async function endRun(
   say(
     `${isIncomplete ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,
   );
-  if (!approval.room?.isGoal) say(saving);
+  if (!onlyMoves(approval)) say(saving);
   if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
   const idle = [...new Set(approval.idle).difference(occupied)];
   for (const line of stillBilled(leftCordoned, idle, approval, runPolicy)) say(line);
+}
+
+function onlyMoves({ room, isRebalancing }: Approval): boolean {
+  return Boolean(room?.isGoal || isRebalancing);
 }
 
 function undrainedLines({ required = [] }: Approval, staying: readonly string[]): string[] {
@@ -126,9 +130,9 @@ async function verbFor({ kube }: RunContext, emptied: readonly string[]): Promis
   return nodes.some(({ metadata }) => emptied.includes(metadata?.name ?? '')) ? 'expected' : 'achieved';
 }
 
-/** Rollouts often overtake the moves that make room. The agent then plans again at once, instead of backing off. */
-function missesGoal({ room, byAgent }: Approval, waiting: number, unapplied: number): boolean {
-  return unapplied > 0 ? !(room?.isGoal && byAgent) : waiting > 0;
+/** Rollouts often overtake the moves that make room or rebalance. The agent then plans again at once, instead of backing off. */
+function missesGoal(approval: Approval, waiting: number, unapplied: number): boolean {
+  return unapplied > 0 ? !(onlyMoves(approval) && approval.byAgent) : waiting > 0;
 }
 
 /** Nodes that were already empty are touched only if the run has a node remover. */

@@ -1,5 +1,6 @@
 import { isItemized, wholeBillOf } from '../../src/model/bill/statement.ts';
 import { money } from '../../src/model/decimal.ts';
+import { FAULTS } from '../../src/model/plan/objective.ts';
 import type { Move, Plan, Unreached } from '../../src/model/plan.ts';
 import { savedPercent } from '../../src/model/score.ts';
 import { counted } from '../../src/model/values/counted.ts';
@@ -96,8 +97,10 @@ function statusOf({ status, stoppedBy, strategy, work, objective, binding, viola
   if (status === 'optimal') return `proved optimal${limits} ${by}`;
   if (violations.length > 0)
     return `infeasible: ${counted(violations.length, 'broken rules')}, see below ${by}`;
-  const gaps = objective.levels.map(({ name, gap }) =>
-    name === 'weighted' ? `gap ${percent(gap)}` : `${name} gap ${percent(gap)}`,
+  const gaps = objective.levels.map(({ name, gap }, level) =>
+    name === 'weighted'
+      ? `gap ${percent(gap)}`
+      : `${(objective.faults && FAULTS.at(level)) ?? name} gap ${percent(gap)}`,
   );
   return `${status}, ${gaps.join(', ')}${STOPPED[stoppedBy]} ${by}`;
 }

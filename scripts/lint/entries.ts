@@ -119,6 +119,7 @@ const ENTRIES: Modules = {
     'markdown',
     'move-price',
     'reader',
+    'rebalance',
     'report',
     'resilience',
     'room',

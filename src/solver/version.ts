@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.4.0+821db135f5c1';
+export const SOLVER_VERSION = '0.4.0+06fd7c1df052';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.4.0+59dd44a10312';
+export const CONVERTER_VERSION = '0.4.0+26368d8d3b4e';

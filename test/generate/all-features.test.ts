@@ -14,7 +14,9 @@ const LEFT_OUT: Record<string, string[]> = {
   replica: ['name', 'movableReason', 'pins', 'device'],
   call: [],
   pool: ['listPricePerHour', 'licencePerHour', 'location', 'capacityType', 'taints'],
+  // `test/solver/rebalance.test.ts` adds `rebalance` to these requests.
   options: [
+    'rebalance',
     'strategy',
     'workLimit',
     'gap',

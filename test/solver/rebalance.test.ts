@@ -34,12 +34,15 @@ const movesOf = ({ slots }: Plan) =>
 const latency = { pairs: ['ab', 'ac', 'bc'].map(([from, to]) => ({ from, to, microseconds: 30_000 })) };
 const call = (from: string, to: string) => ({ from, to, maxLatencyMicroseconds: 5000 });
 
-const SKEW = cluster(
-  'a1 a2 b1 c1',
-  pinned('anchor', 'a1 a2 b1 c1'),
-  appOn('web', 'a1 a1 a1 a2 a2 b1', 'DoNotSchedule'),
-  appOn('dns', 'a1 a1'),
-);
+const SKEW = {
+  defaults: { reserve: { rollouts: true, nodeLoss: true } },
+  ...cluster(
+    'a1 a2 b1 c1',
+    pinned('anchor', 'a1 a2 b1 c1'),
+    appOn('web', 'a1 a1 a1 a2 a2 b1', 'DoNotSchedule'),
+    appOn('dns', 'a1 a1'),
+  ),
+};
 const SLOW = {
   ...cluster('a1 b1', appOn('api', 'a1'), appOn('cache', 'b1'), pinned('db', 'a1 b1')),
   latency,
@@ -190,6 +193,18 @@ test.each<Options>([
   { evacuate: { nodes: ['a1'] } },
 ])('refuses %j', async (rival) => {
   await expect(planOf(SKEW, rival)).rejects.toThrow('cannot be combined with "rebalance"');
+});
+
+test('a saving with keepZoneBalance keeps the zones even', async () => {
+  const snapshot = cluster('a1 a2 b1 b2 c1 c2', appOn('web', 'a1 a2 b1 c1'), appOn('api', 'a2 b2 c2'));
+  const free = await planOf(snapshot, { rebalance: false });
+  const kept = await planOf(snapshot, { rebalance: false, keepZoneBalance: true });
+  expect([free, kept].map((plan) => [nodesToRemove(plan).length, unevenIn(plan.placement).skewed])).toEqual([
+    [4, 2],
+    [3, 0],
+  ]);
+  const { violations } = checkPlan(snapshot, resolveOptions(snapshot, kept.options), { slots: free.slots });
+  expect(violations.map(({ subject }) => subject)).toEqual(['default/api zones', 'default/web zones']);
 });
 
 const SAMPLES = process.env['RESTOW_LONG'] ? 600 : 20;

@@ -1,4 +1,5 @@
 /** `npm run suite -- weeks`: the agent through simulated weeks. The last line is `N passed, N failed`. */
+
 import { readFlags } from '../../client/terminal/flags.ts';
 import type { Check } from './judge.ts';
 import { DRAINS } from './marks/drains.ts';
@@ -7,6 +8,7 @@ import { Site } from './marks/site.ts';
 import { STORIES } from './marks/stories.ts';
 import { playDay } from './ordinary/day.ts';
 import { policyBeside } from './ordinary/values.ts';
+import { playOutage } from './outage.ts';
 import { playScenario, SCENARIOS } from './scenarios.ts';
 import { playWeek } from './week.ts';
 
@@ -17,6 +19,7 @@ const { values } = readFlags(process.argv.slice(2), {
   days: { type: 'string', default: '7' },
   only: { type: 'string' },
   without: { type: 'string' },
+  'no-rebalance': { type: 'boolean' },
   verbose: { type: 'boolean' },
 });
 const log = values.verbose ? console.log : () => undefined;
@@ -59,6 +62,8 @@ for (const seed of part('weeks', seeds)) {
     [`seed ${seed}: ${JSON.stringify(counts)}`, ...faults.values()].join('\n         '),
   );
 }
+for (const seed of part('outage', seeds))
+  await attempt(`a zone's outage, seed ${seed}`, playOutage(seed, log, !values['no-rebalance']));
 // Beside Karpenter's default, a few hours differ by chance, so here it waits for half an hour.
 const ORDINARY = [
   { autoscaler: 'karpenter', hours: 0.75, tuning: 30, seed: seeds[0] },

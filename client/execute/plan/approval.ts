@@ -32,6 +32,8 @@ export interface Approval {
   readonly required?: readonly string[] | undefined;
   /** Whether emptying those is all that the run does. It then states no saving. */
   readonly isEvacuation?: boolean;
+  /** Whether the run only spreads pods. It then states no saving either. */
+  readonly isRebalancing?: boolean;
   /** Nodes that the plan found empty and lists for removal. */
   readonly idle?: readonly string[];
   /** Nodes that receive pods. No other empty node may be used. */
@@ -157,6 +159,7 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
       reserve: { parts: plan.options.reserve, spare },
     }),
     ...runRoomOf(plan, snapshot),
+    ...(plan.options.rebalance && { isRebalancing: true }),
     // A plan that excludes workloads does not approve moves in other namespaces.
     namespaces: exclude.workloads.length > 0 ? implied.namespaces : undefined,
     ...(plan.options.evacuate

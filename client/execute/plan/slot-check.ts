@@ -17,6 +17,7 @@ export function perSlotOptions({ options, traffic }: Pick<Plan, 'options' | 'tra
     ...(restarts && { restarts }),
     keepSpread,
     ...(options.keepMajority && { keepMajority: true }),
+    ...(options.keepZoneBalance && { keepZoneBalance: true }),
     ...(headroom && { headroom }),
     ...(ignorePriorityBelow !== undefined && { ignorePriorityBelow }),
   };

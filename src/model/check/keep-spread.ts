@@ -1,6 +1,7 @@
 import { memoized } from '../values/memoized.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
+import { startPlacement, walkPlacements } from './placements.ts';
 import { Tallies } from './tally.ts';
 
 /**
@@ -8,8 +9,35 @@ import { Tallies } from './tally.ts';
  * if they started in several. Nodes without the label `topology.kubernetes.io/zone` form one zone. Excess 1 per
  * workload, kind and slot.
  */
-export function keepSpread({ deployment: indexed, options, replay }: CheckContext): Violation[] {
+export function keepSpread(context: CheckContext): Violation[] {
+  const { options } = context;
   if (!options.keepSpread) return [];
+  return [...gathered(context), ...(options.keepZoneBalance ? unbalanced(context) : [])];
+}
+
+/**
+ * With `keepZoneBalance`, no zone holds more replicas of a workload than its fullest did at the start. If it started in
+ * several zones, these differ by no more than they did, or than one.
+ */
+function unbalanced({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const zoneOf = (node: number): number => indexed.pods.domains.zones().of[node];
+  const start = startPlacement(indexed, zoneOf);
+  const skewOf = (counts: readonly number[]): number => Math.max(...counts) - Math.min(...counts);
+  const violations: Violation[] = [];
+  for (const { slot, moved, after } of walkPlacements(start, replay, zoneOf))
+    for (const workload of moved) {
+      const was = [...start(workload).values()];
+      const is = [...start(workload).keys()].map((zone) => after(workload).get(zone) ?? 0);
+      const isFuller = Math.max(...after(workload).values()) > Math.max(...was);
+      if (!isFuller && skewOf(is) <= Math.max(1, skewOf(was))) continue;
+      const { key } = indexed.workloads[workload];
+      const message = `the slot spreads ${key} less evenly over zones than it was`;
+      violations.push({ rule: 'keep-spread', slot, subject: `${key} zones`, excess: '1', message });
+    }
+  return violations;
+}
+
+function gathered({ deployment: indexed, replay }: CheckContext): Violation[] {
   const { workloads, pods } = indexed;
   const kinds = [
     { kind: 'nodes', one: 'node', map: pods.domains.eachNode() },

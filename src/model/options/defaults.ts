@@ -68,7 +68,7 @@ function withAllDefaults(snapshot: Snapshot, given: Options): Options {
   );
   return {
     ...options,
-    ...defaultReserve(snapshot, options),
+    ...defaultReserve({ ...snapshot, defaults }, options),
     ...(defaults.gpuHeadroom &&
       !drain &&
       !options.repair &&
@@ -87,9 +87,13 @@ function withAllDefaults(snapshot: Snapshot, given: Options): Options {
   };
 }
 
-/** `evacuate` and `rebalance` remove no node, so they need none of the defaults that limit removals. */
+/** `evacuate` and `rebalance` remove no node, so they drop the defaults that limit removals. */
 function defaultsFor({ defaults }: Snapshot, { evacuate, rebalance }: Options): Snapshot['defaults'] {
-  if (defaults && rebalance) return { ...defaults, pools: [] };
+  if (defaults && rebalance) {
+    // Under a required spread, a pod on a zone's only node cannot be replaced. A reserve for that loss would keep the zone empty.
+    const reserve = defaults.reserve && { ...defaults.reserve, nodeLoss: false };
+    return { ...defaults, pools: [], reserve };
+  }
   return defaults && evacuate
     ? { ...defaults, pools: [], gpuHeadroom: undefined, keepRoom: undefined }
     : defaults;

@@ -9,10 +9,16 @@ export const Rebalance = z
     'Keep all nodes, and improve the placement with few moves: missed latency limits, skewed spread constraints, then replicas that share a zone or a node without need. Options that only shape a saving are ignored. Default false.',
   );
 
+export const KeepZoneBalance = z
+  .boolean()
+  .describe(
+    'With `keepSpread`: no workload gets less evenly spread over zones, so that a saving does not undo `rebalance`. Default false.',
+  );
+
 /** A settings file may hold these for the plans that save money. They mean nothing where no node comes or goes. */
 export const SAVING_OPTIONS: readonly string[] = [
   ...['objective', 'minimumSaving', 'preferencePrice', 'communicationPrice', 'gap', 'savingCurve'],
-  ...['openable', 'typesPerGroup', 'pools', 'keepRoom', 'from'],
+  ...['openable', 'typesPerGroup', 'pools', 'keepRoom', 'keepZoneBalance', 'from'],
 ];
 
 /** The nodes that the snapshot lists, but that cost nothing until a plan uses them. */

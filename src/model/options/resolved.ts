@@ -69,6 +69,7 @@ export const ResolvedOptionsEcho = z
     keepLatency: z.boolean().optional(),
     latencyFloorMicroseconds: z.int().optional(),
     keepMajority: z.boolean().optional(),
+    keepZoneBalance: z.boolean().optional(),
     keepLoad: z.boolean().optional(),
     bandwidthHeadroom: z.int().optional(),
     target: Target.optional(),

@@ -6,7 +6,7 @@ import { domainFacts } from './domain-facts.ts';
 import type { DomainRule } from './forms.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { keepMajorityRules } from './keep-majority.ts';
-import { keepSpreadRules } from './keep-spread.ts';
+import { keepSpreadRules, zoneBalanceRules } from './keep-spread.ts';
 import { podAffinityRules } from './pod-affinity.ts';
 import { podAntiAffinityRules } from './pod-anti-affinity.ts';
 import { topologySpreadRules } from './topology-spread.ts';
@@ -23,7 +23,7 @@ export function domainRulesOf(
   running: readonly RunningWorkload[],
   groups: Groups,
   recreate: Uint8Array,
-  { keepSpread, keepMajority }: ResolvedOptions,
+  { keepSpread, keepMajority, keepZoneBalance }: ResolvedOptions,
   replicated: readonly ReplicatedGroup[] = [],
 ): DomainRule[] {
   const demands = running.map(({ workload }) => podDemands(workload));
@@ -35,6 +35,7 @@ export function domainRulesOf(
     ...podAntiAffinityRules(facts),
     ...topologySpreadRules(facts),
     ...(keepSpread ? keepSpreadRules(facts) : []),
+    ...(keepSpread && keepZoneBalance ? zoneBalanceRules(facts) : []),
     ...(keepMajority ? keepMajorityRules(facts, replicated) : []),
   ];
 }

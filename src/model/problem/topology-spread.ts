@@ -91,7 +91,7 @@ function afterSlotForms(
 }
 
 /** The initial replica counts, [domain]. */
-function replicasIn(
+export function replicasIn(
   { domainOf, domains }: Topology,
   counted: readonly number[],
   { groupStart, groupNode, groupCount }: DomainFacts['groups'],

@@ -43,7 +43,7 @@ const ADVISING = new Map<string, Wording>([
   [
     'still-uneven',
     ({ subject }, named) =>
-      `Still unevenly spread: ${subject}. Look for pins, zonal volumes, full nodes, and pods that must restart (${named('--restarts', 'replicated')}).`,
+      `Still unevenly spread: ${subject}. Look for pins, zonal volumes, full nodes, the reserve, and pods that must restart (${named('--restarts', 'replicated')}).`,
   ],
   [
     'usage-history',

@@ -86,6 +86,11 @@ const NAMED_FLAGS = {
     true,
     'keep spread workloads on at least two nodes and zones (default)',
   ),
+  'keep-zone-balance': toggle(
+    'keepZoneBalance',
+    true,
+    'spread no workload less evenly over zones than today',
+  ),
   'allow-majority': toggle('keepMajority', false, "allow a database's majority on one node or in one zone"),
   pack: toggle('keepSpread', false, 'allow all replicas of a workload on one node'),
   'saving-curve': toggle('savingCurve', true, 'show what parts of the plan save'),

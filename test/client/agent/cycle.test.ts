@@ -372,3 +372,45 @@ test('a changed cluster is planned from the last plan, and an unchanged one not 
   }
   expect(asked.mock.calls.map(([{ options }]) => 'from' in options)).toEqual([false, true]);
 });
+
+describe('policy.rebalance', () => {
+  const zoned = (...names: string[]) =>
+    names.map((name) =>
+      node(
+        name,
+        {},
+        {
+          annotations: { 'restow.dev/price-per-hour': '1' },
+          labels: { ...IN_POOL.labels, 'topology.kubernetes.io/zone': name[0] },
+        },
+      ),
+    );
+  const BACK = [...zoned('a1', 'b1', 'c1'), ...deployment('web', ['a1', 'a1', 'b1'])];
+  const ON = { ...NOW, rebalance: true, reserve: 'none' };
+  const clock = (hours: number) => new Date(Date.now() + hours * HOUR).toISOString().slice(11, 16);
+
+  test.each([
+    [/Running: c1 can be removed/, { rebalance: undefined }, {}],
+    [/Running: rebalancing: 1 pod out of crowded zones/, {}, {}],
+    [/Window: pods can be rebalanced/, { windows: [`${clock(3)}-${clock(5)}`] }, {}],
+    [/Cooldown: pods can be rebalanced/, {}, { movedAt: { 'shop/web': Date.now() } }],
+    [/MovesPerDay: pods can be rebalanced/, {}, { moved: [{ at: new Date().toISOString(), moves: 20 }] }],
+  ])('a zone is back: %s', async (said, policy, ledger) => {
+    const { text } = await cycle(BACK, { ...ON, ...policy }, ledger, 'automatic', {
+      emptied: 'cluster-autoscaler',
+    });
+    expect(text).toMatch(said);
+  });
+
+  test("obeys a NodePool's budget", async () => {
+    expect((await cycle([...BACK, pool({ nodes: '0' })], ON)).due).toBeUndefined();
+  });
+
+  test('separates replicas only if consolidation would not pack them again', async () => {
+    const shared = [...zoned('a1', 'a2', 'a3'), ...deployment('web', ['a1', 'a1', 'a2'])];
+    expect((await cycle(shared, ON)).due).toBeUndefined();
+    expect((await cycle([...shared, pod('bare', 'a3')], { ...ON, minimumSaving: '50%' })).text).toContain(
+      '1 pod off shared nodes',
+    );
+  });
+});
