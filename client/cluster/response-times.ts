@@ -24,10 +24,12 @@ const HISTOGRAMS: readonly Histogram[] = [
       only: `reporter="${reporter}"`,
     }),
   ),
-  // The HTTP requests of a gRPC server are usually its probes.
-  ...['rpc_server_duration_seconds', 'http_server_request_duration_seconds'].map(
-    (metric): Histogram => ({ metric, unit: 1e6, labels: ['k8s_namespace_name', 'k8s_owner_name'] }),
-  ),
+  // The HTTP requests of a gRPC server are usually its probes. Older releases of OBI use the second name.
+  ...[
+    'rpc_server_call_duration_seconds',
+    'rpc_server_duration_seconds',
+    'http_server_request_duration_seconds',
+  ].map((metric): Histogram => ({ metric, unit: 1e6, labels: ['k8s_namespace_name', 'k8s_owner_name'] })),
 ];
 
 export interface ResponseTimeQuery {

@@ -73,6 +73,11 @@ export function trafficHistory(now: number): string {
       { cluster: 'obi', k8s_namespace_name: 'shop', k8s_owner_name: 'web' },
       1000,
     ],
+    [
+      'rpc_server_call_duration_seconds',
+      { cluster: 'grpc', k8s_namespace_name: 'shop', k8s_owner_name: 'web' },
+      1000,
+    ],
   ] as const) {
     counter(`${metric}_count`, labels, HOUR, () => 10);
     counter(`${metric}_sum`, labels, HOUR, () => 300 / unit);
