@@ -60,6 +60,21 @@ describe('spreading', () => {
     expect(await screen(applyPlan(SKEW, plan), '--rebalance')).toMatch(/^Balanced already/);
   });
 
+  test('spends scarce moves on the gravest faults first', async () => {
+    const workloads = [appOn('any', 'a1 a1 a1'), appOn('web', 'a1 a1 a1', 'DoNotSchedule')];
+    const many = Array.from({ length: 8 }, (_, i) => appOn(`app${i}`, 'a1 b1 c1'));
+    const plan = await planOf(cluster('a1 b1 c1', ...workloads, ...many), { maxMoves: 2 });
+    expect(movesOf(plan).sort()).toEqual(['web b1', 'web c1']);
+  });
+
+  test('sends a pod that tolerates everything to no tainted node', async () => {
+    const dying = zonedNodes('b1', { taints: [{ key: 'spot-interruption', effect: 'NoSchedule' }] });
+    const workloads = [{ ...appOn('web', 'a1 a1'), tolerations: [{ operator: 'Exists' as const }] }];
+    expect(movesOf(await planOf({ nodes: [...zonedNodes('a1 a2'), ...dying], workloads }))).toEqual([
+      'web a2',
+    ]);
+  });
+
   // The limits are the moves that the strategy `search` makes for priced soft spreads.
   test.each([
     [1, 33],

@@ -12,7 +12,16 @@ export function isEarlierAgent(userAgent: string | undefined, state: string): bo
  */
 export function forEarlierAgent(json: string): string {
   const { network, traffic, options, ...plan }: Plan = JSON.parse(json);
-  const { from, gap, keepLatency, keepLoad, keepMajority, latencyFloorMicroseconds, ...known } = options;
+  const {
+    from,
+    gap,
+    keepLatency,
+    keepLoad,
+    keepMajority,
+    keepZoneBalance,
+    latencyFloorMicroseconds,
+    ...known
+  } = options;
   const stoppedBy = plan.stoppedBy === 'gap' ? 'strategy-end' : plan.stoppedBy;
   return JSON.stringify({ ...plan, stoppedBy, options: known, warnings: [] });
 }

@@ -141,12 +141,14 @@ function* implied(indexed: IndexedSnapshot, workloads: readonly Workload[]): Gen
   }
 }
 
-/** Whether a node hosts the workload, or would take it and is preferred no less than one that does, [node]. */
+/** Whether a node hosts the workload, or would take it, has only its hosts' taints, and is preferred no less than one of them, [node]. */
 function usableNodes(indexed: IndexedSnapshot, workload: number): boolean[] {
   const { counts, nodeSelector, nodeTerms: terms, tolerations, spot } = indexed.workloads[workload];
   const hosts = new Set(counts.map(({ node }) => node));
   const accepted = counts.reduce((most, { node }) => Math.max(most, nodeWeight(indexed, workload, node)), 0);
+  const taints = new Set(counts.flatMap(({ node }) => indexed.nodes[node].taints).map(({ key }) => key));
   return indexed.nodes.map((node, n) => {
+    if (node.taints.some(({ key }) => !taints.has(key))) return false;
     const isOpen = node.ready && !node.unschedulable && (node.billedWhenEmpty || node.hosted > 0);
     const matches =
       (spot !== undefined || !node.isSpot) && !mismatchOf({ nodeSelector, terms, tolerations }, node);

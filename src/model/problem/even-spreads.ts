@@ -54,14 +54,20 @@ function impliedSpreads({ nodes, running, groups, topologies }: DomainFacts): Ev
     if (groups.replicas[w] < 2 || !(workload.rescheduled ?? workload.movable !== false)) return [];
     const hosts = [...groups.groupNode.subarray(groups.groupStart[w], groups.groupStart[w + 1])];
     const worst = hosts.reduce((most, n) => Math.max(most, missedWeight(workload, facts[n])), 0);
+    // A pod that tolerates everything still does not belong on dedicated or dying nodes.
+    const usual = new Set(hosts.flatMap((n) => facts[n].taints.map(({ key }) => key)));
     const suits = (n: number): boolean =>
-      isUp[n] && !refusing(workload, [], facts[n]) && missedWeight(workload, facts[n]) <= worst;
+      isUp[n] &&
+      facts[n].taints.every(({ key }) => usual.has(key)) &&
+      !refusing(workload, [], facts[n]) &&
+      missedWeight(workload, facts[n]) <= worst;
     const unsuited = new Set(hosts.filter((n) => !suits(n)));
     const name = JSON.stringify([
       demandsOnNodes(workload),
       workload.spot,
       preferredTerms(workload),
       worst,
+      [...usual],
       [...unsuited],
     ]);
     return impliedKeys(workload).map((key): EvenSpread => {

@@ -42,8 +42,8 @@ const ADVISING = new Map<string, Wording>([
   ],
   [
     'still-uneven',
-    ({ subject }, named) =>
-      `Still unevenly spread: ${subject}. Look for pins, zonal volumes, full nodes, the reserve, and pods that must restart (${named('--restarts', 'replicated')}).`,
+    ({ subject }) =>
+      `Still unevenly spread: ${subject}. Look for pins, zonal volumes, full nodes, the reserve, a limit on moves, and pods that may not restart.`,
   ],
   [
     'usage-history',

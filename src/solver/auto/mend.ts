@@ -1,4 +1,5 @@
 /** The phase `mend`, for the option `rebalance`: it visits each missed limit and each workload in turn, until none improves. */
+import { FAULT } from '../../model/plan/objective.ts';
 import type { Schedule } from '../../model/problem.ts';
 import { leastFaults } from '../balance/faults.ts';
 import { meetLimit } from '../balance/meet-limit.ts';
@@ -14,6 +15,9 @@ import { raiseBounds, type State } from './state.ts';
 const STAGE_WORK = { first: 5000, most: 500_000 };
 
 export function* mendStage({ problem }: Context, state: State): Task<StageEnd> {
+  // Where moves are scarce, each level of faults is mended for all workloads before the next.
+  const isScarce = problem.maxMoves < problem.movableReplicas;
+  const depth = state.mended?.depth ?? (isScarce ? FAULT.skewed : FAULT.sharingNode);
   let tested = 0;
   const isAllowed = (schedule: Schedule): boolean => {
     const { keepsReserve, work } = endStateOf(problem, schedule);
@@ -41,15 +45,15 @@ export function* mendStage({ problem }: Context, state: State): Task<StageEnd> {
     return { best: draft.schedule(), next, idle, isLast: idle >= all };
   };
   // The test of the reserve is slow, so single changes face it only once a whole stage has failed it.
-  const quick = yield* visit(new Mending(problem, state.best));
+  const quick = yield* visit(new Mending(problem, state.best, depth));
   const isKept = isAllowed(quick.best);
   yield tested;
   const { best, isLast, ...mended } = isKept
     ? quick
-    : yield* visit(new Mending(problem, state.best, isAllowed));
+    : yield* visit(new Mending(problem, state.best, depth, isAllowed));
   state.best = best;
-  state.mended = mended;
+  state.mended = isLast ? { next: 0, idle: 0, depth: depth + 1 } : { ...mended, depth };
   const { counts, moves } = leastFaults(problem);
   if (isProved(evaluate(problem, best).faults ?? [], counts)) raiseBounds(state, [...counts, moves]);
-  return { isLast };
+  return { isLast: isLast && depth === FAULT.sharingNode };
 }

@@ -21,13 +21,23 @@ export class Mending {
     const inside = domainOf.filter((domain) => domain >= 0);
     return new Set(inside).size === inside.length;
   });
+  readonly #depth: number;
   #refusals = 0;
 
-  /** @param isAllowed a further test of every change */
-  constructor(problem: Problem, schedule: Schedule, isAllowed?: (schedule: Schedule) => boolean) {
+  /**
+   * @param depth the last level of faults for which replicas are moved
+   * @param isAllowed a further test of every change
+   */
+  constructor(
+    problem: Problem,
+    schedule: Schedule,
+    depth: number,
+    isAllowed?: (schedule: Schedule) => boolean,
+  ) {
     this.draft = scheduleStateOf(problem, rowsOf(schedule), problem.maxSlots);
     this.faults = this.draft.faults as Faults;
     this.#problem = problem;
+    this.#depth = depth;
     this.#groups = new NodeGroups(problem);
     this.#isAllowed = isAllowed;
   }
@@ -52,7 +62,8 @@ export class Mending {
   /** Moves replicas while that mends a fault, and then cancels or replaces each move of the workload if that is better. */
   spread(workload: number): void {
     const { draft } = this;
-    const isUneven = (): boolean => this.faults.talliesOf[workload].some(({ faults }) => faults > 0);
+    const isUneven = (): boolean =>
+      this.faults.talliesOf[workload].some(({ spread, faults }) => spread.fault <= this.#depth && faults > 0);
     while (isUneven() && (this.#relocate(workload) || this.#displace(workload))) draft.settle();
     for (const [group, target, slot] of groupsOf(this.#problem, workload).flatMap((each) =>
       draft.rows.leaving(each),
@@ -170,7 +181,7 @@ export class Mending {
         faults.change(from[0], sample, 1);
         const after = [...faults.counts];
         faults.change(from[0], sample, -1);
-        return compared(after, faults.counts) <= most ? { from, to, after } : [];
+        return compared(after.slice(0, this.#depth + 1), faults.counts) <= most ? { from, to, after } : [];
       }),
     );
     for (const { from, to } of pairs.sort((a, b) => compared(a.after, b.after)))
