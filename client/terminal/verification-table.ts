@@ -7,6 +7,7 @@ const OUTCOMES = {
   missed: 'missed',
   unknown: 'unknown: prices are missing',
 } satisfies Record<Verification['outcome'], string>;
+const UNCHANGED = 'achieved: the cluster costs no more than promised';
 const STATES = { gone: 'removed', empty: 'empty, still billed', 'in-use': 'in use' };
 
 /** The result of `restow verify` as text. */
@@ -25,8 +26,9 @@ export function verificationTable({
   const elsewhere = workloads
     .map(({ workload, planned, now }) => [workload, beyond(planned, now), beyond(now, planned)])
     .filter(([, missing, instead]) => missing !== '' || instead !== '');
+  const verdict = outcome === 'achieved' && emptied.length === 0 ? UNCHANGED : OUTCOMES[outcome];
   const lines = [
-    `Outcome   ${OUTCOMES[outcome]}${billed > 0 ? `: remove ${counted(billed, 'empty nodes')} to lower the bill` : ''}`,
+    `Outcome   ${verdict}${billed > 0 ? `: remove ${counted(billed, 'empty nodes')} to lower the bill` : ''}`,
     `Cost      ${before} ${currency} per hour before, ${promised} promised, ${atLeast}${now} now`,
     ...(bill
       ? [

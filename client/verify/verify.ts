@@ -140,8 +140,10 @@ function costNow(plan: Plan, snapshot: Snapshot): Verification['cost'] {
 }
 
 /** The nodes that existed when the plan was made, in use or empty. */
-function nodesOf({ placement, slots, returnable }: Plan): Set<string> {
+function nodesOf({ placement, slots, returnable, options, reserve }: Plan): Set<string> {
   return new Set([
+    ...(options.keep?.nodes ?? []),
+    ...(reserve?.nodes.map(({ node }) => node) ?? []),
     ...placement.flatMap(({ nodes }) => Object.keys(nodes)),
     ...slots.flatMap(({ moves }) => moves.map(({ from }) => from)),
     ...returnable.map(({ node }) => node),
