@@ -85,12 +85,14 @@ ${EXECUTION_HELP}`,
 /**
  * Checks a plan against the cluster, asks, and runs it.
  * @param planOf called once the flags are known to be valid
+ * @param earlierStart where an earlier run that this one continues found the pods. A rollback returns them there.
  */
 export async function checkAndApply(
   planOf: () => Plan | Promise<Plan>,
   flags: FlagValues<typeof FLAGS> & Pick<ExecutionValues, 'timeoutMs'>,
   dryRun: string,
   terminal: Terminal,
+  earlierStart: () => RunSpec['start'] = () => [],
 ): Promise<0 | 1> {
   const configured = withConfiguredPrices(flags);
   const values = {
@@ -132,7 +134,8 @@ export async function checkAndApply(
     // Without an installation, missing permissions would hide the cause.
     ignoresRights: dryRun === 'client' || !isInstalled(collected),
   });
-  const runSpec = { ...planned, approval: repaired.approval };
+  const starts = new Map([...planned.start, ...earlierStart()].map((each) => [each.workload, each]));
+  const runSpec = { ...planned, start: [...starts.values()], approval: repaired.approval };
   const remaining = [
     ...repaired.slots,
     ...withoutPods(

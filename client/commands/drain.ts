@@ -9,7 +9,7 @@ import { TERMS_FLAGS } from '../between/run-policy.ts';
 import { connect } from '../cluster/source.ts';
 import { EXECUTION_FLAGS, type ExecutionValues, execute, takeOverJournal } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
-import { Journal, UNFINISHED_RUN } from '../execute/journal/journal.ts';
+import { Journal, type RunSpec, UNFINISHED_RUN } from '../execute/journal/journal.ts';
 import { withConfig } from '../input/settings-file.ts';
 import { embedded } from '../planner/embedded.ts';
 import { PLAN_FLAGS, type PlanValues } from '../planning/arguments.ts';
@@ -42,6 +42,7 @@ const FLAGS = {
   timeout: { type: 'string' },
   'dry-run': { type: 'string' },
   'ignore-daemonsets': { type: 'boolean' },
+  'delete-emptydir-data': { type: 'boolean' },
   yes: { type: 'boolean', short: 'y' },
 } as const;
 
@@ -52,7 +53,7 @@ export const drain: Command = {
   summary: 'Empty nodes for maintenance, starting new pods first',
   help: `kubectl restow drain NODE... | -l SELECTOR [options]
 
-Cordons the nodes, moves their pods and waits for their Jobs. It removes no node. The exit code is 0
+Cordons the nodes, waits for their Jobs and moves their pods. It removes no node. The exit code is 0
 only if each node ends empty and cordoned. Run it again to continue after an interruption.
 
   -l, --selector SELECTOR  drain the nodes that match, such as 'pool=blue,zone in (a,b),!gpu'
@@ -60,6 +61,7 @@ only if each node ends empty and cordoned. Run it again to continue after an int
   --dry-run[=server]   change nothing; with =server, also check your permissions
   --timeout DURATION   pause after this time, such as 30m (default: never)
   --ignore-daemonsets  accepted as in kubectl; daemons are always left alone
+  --delete-emptydir-data  accepted as in kubectl; a database's emptyDir still needs --restarts or --unpin
 ${flagHelp(PLANNING_FLAGS)}
 
 As in apply: --member-wait, --step, --ready-timeout, --eviction-timeout, --adopt, --unguarded,
@@ -71,12 +73,13 @@ As in apply: --member-wait, --step, --ready-timeout, --eviction-timeout, --adopt
     const dryRun = dryRunOf([], values['dry-run']);
     const planning = withConfig({ ...flags, evacuate: selectionOf(positionals, selector), files: [] });
     const running = { ...flags, timeoutMs: timeoutOf(values.timeout), 'drain-timeout': `${NO_LIMIT_S}` };
+    let earlier: RunSpec | undefined;
     const planOf = async (): Promise<Plan> => {
       const request = await evacuationRequest(planning, terminal);
-      const isChanged = dryRun === 'none' && (await endEarlierDrain(request, running, terminal));
-      return planned(isChanged ? await evacuationRequest(planning, terminal) : request, terminal);
+      if (dryRun === 'none') earlier = await endEarlierDrain(request, running, terminal);
+      return planned(earlier ? await evacuationRequest(planning, terminal) : request, terminal);
     };
-    return checkAndApply(planOf, running, dryRun, terminal);
+    return checkAndApply(planOf, running, dryRun, terminal, () => earlier?.start ?? []);
   },
 };
 
@@ -128,16 +131,16 @@ async function planned(request: PlanRequest, terminal: Terminal): Promise<Plan> 
 /**
  * Completes the moves that an interrupted drain of these nodes had begun, and ends its run. The nodes stay cordoned,
  * and the rest is planned again under the present flags.
- * @returns whether there was such a run
+ * @returns that run, if there was one
  */
 async function endEarlierDrain(
   { snapshot, options }: PlanRequest,
   values: ExecutionValues & { readonly yes?: boolean | undefined },
   terminal: Terminal,
-): Promise<boolean> {
+): Promise<RunSpec | undefined> {
   const kube = await connect(values);
   const journal = await Journal.read(kube);
-  if (journal === undefined) return false;
+  if (journal === undefined) return undefined;
   const { isEvacuation, required } = journal.runSpec.approval ?? {};
   const earlier = new Set(required).intersection(new Set(snapshot.nodes.map(({ name }) => name)));
   const isSame = earlier.symmetricDifference(new Set(evacuatedNodes(snapshot, options.evacuate))).size === 0;
@@ -148,5 +151,5 @@ async function endEarlierDrain(
     await finish(context);
   });
   if (await Journal.read(kube)) throw new Failure(UNFINISHED_RUN);
-  return true;
+  return journal.runSpec;
 }

@@ -127,12 +127,13 @@ export async function execute(
 /** After a pause or an error, the run still exists, and so do its cordons. */
 async function sayWhatRemains(
   kube: Kube,
-  { progress }: Journal,
+  { progress, runSpec }: Journal,
   { say }: Terminal,
   isAttended: boolean,
 ): Promise<void> {
   const cordoned = await cordonedBy(kube, progress.run).catch(() => []);
-  if (cordoned.length > 0) say(`Cordoned until the run ends: ${cordoned.join(', ')}`);
+  const until = runSpec.approval?.required?.length ? '' : ' until the run ends';
+  if (cordoned.length > 0) say(`Cordoned${until}: ${cordoned.join(', ')}`);
   if (!isAttended) return;
   const shielded = await shieldedNodes(kube).catch(() => []);
   if (shielded.length > 0) say(shieldText(shielded));

@@ -113,7 +113,18 @@ export function relaxationBounds(problem: Problem, relaxed: number, best: Score)
   if (problem.objective === 'weighted') return [first];
   if (problem.reserve && staying <= levelsOf(problem, best)[0]) return [first, ...later];
   // Once something beats staying, the optimum has a move and a slot.
-  return [first, ...later.slice(0, -2), Math.min(best.moves, 1), Math.min(best.slots, 1)];
+  return [
+    first,
+    ...later.slice(0, -2),
+    Math.max(Math.min(best.moves, 1), forcedMoves(problem, best)),
+    Math.min(best.slots, 1),
+  ];
+}
+
+/** If some plan empties every drained node, the optimum does too, and so moves all their replicas. */
+function forcedMoves({ surcharge, drained, groupNode, groupCount }: Problem, best: Score): number {
+  if (best.price >= surcharge) return 0;
+  return groupCount.reduce((moves, count, group) => moves + count * drained[groupNode[group]], 0);
 }
 
 /** A lower bound on every term. */

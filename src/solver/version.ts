@@ -1,5 +1,5 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.4.0+06fd7c1df052';
+export const SOLVER_VERSION = '0.4.0+4502eff44d68';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.4.0+26368d8d3b4e';
+export const CONVERTER_VERSION = '0.4.0+af5945da1426';

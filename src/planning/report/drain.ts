@@ -12,6 +12,7 @@ import {
 import type { Plan } from '../../model/plan.ts';
 import { formatUnits, resourceUnits } from '../../model/quantity.ts';
 import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
+import { ZONE } from '../../model/scheduling/pod-selection.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { Rule } from '../../model/violation.ts';
@@ -44,6 +45,21 @@ const LIFTING: Partial<Record<Rule, Remedy>> = {
 };
 /** `apply` cannot move these pods, even if a plan does. */
 const BY_HAND: readonly string[] = ['job', 'owner-unknown'];
+
+/** What to do about pods that no move can take off a node. */
+const BY_DELETION: Partial<Record<ReasonCode, string>> = {
+  'not-ready':
+    'It is not Ready. If it cannot start anywhere, delete it once its node is cordoned. Otherwise a move may work.',
+  'bare-pod': 'It has no controller to create a replacement pod. If you can do without it, delete it.',
+};
+/** The rules between pods that can leave a pod no node although there is room, and a workload without each. */
+const WITHOUT_RULE: Partial<Record<Rule, (workload: Workload) => Workload>> = {
+  'topology-spread': (workload) => ({ ...workload, topologySpreadConstraints: [] }),
+  'pod-anti-affinity': (workload) => ({
+    ...workload,
+    affinity: { ...workload.affinity, podAntiAffinity: undefined },
+  }),
+};
 
 export function undrainedNodes({ unmet = [] }: Pick<Plan, 'unmet'>): string[] {
   return unmet.flatMap(({ rule, subject }) => (rule === 'drain' ? subject : []));
@@ -94,7 +110,7 @@ export function drainObstacles({ request, plan }: Solved): DrainObstacle[] {
       message: `${sentence(`the rule ${cause} blocks it: ${all[0].message}`)}${liftedBy(LIFTING[cause])}`,
     }),
   );
-  const found = [...lackOfRoom(snapshot, unplaced), ...ofRules];
+  const found = [...lackOfNodes(snapshot, plan, unplaced), ...ofRules];
   const message = `No valid order of moves was found for ${someOf(others, 40)}. To see which rule blocks it, use --explain.`;
   return [...ofPods, ...(found.length > 0 ? found : [{ cause: 'unknown', subjects: others, message }])];
 }
@@ -122,7 +138,12 @@ function heldPods(
   const causesOf = (workload: Workload, replica: Replica): Cause[] => {
     const key = workloadKey(workload);
     if (unready.has(replica.node))
-      return [['node-not-ready', 'Its node is not Ready, so it cannot be stopped safely.']];
+      return [
+        [
+          'node-not-ready',
+          'Its node is not Ready, so it cannot be stopped safely. If the machine is gone, delete the Node.',
+        ],
+      ];
     if (!replica.movable) return pinsOf(replica);
     const causes = staysAsPrimary(workload, replica.variant, options) ? [pinText('primary')] : [];
     if (mayNotRestart(workload)) causes.push(restartText(workload, replicated.has(key)));
@@ -168,12 +189,36 @@ function pinsOf(replica: Replica): Cause[] {
 function pinText(code: ReasonCode): Cause {
   const isLiftable = POLICY_PINS.some((pin) => pin === code) && !BY_HAND.includes(code);
   return isLiftable
-    ? [code, aboutReason(code), { flags: ['--unpin', code], options: { unpin: [code] } }]
-    : [code, `${aboutReason(code)} ${sentence(remedyFor(code))}`];
+    ? [code, BY_DELETION[code] ?? aboutReason(code), { flags: ['--unpin', code], options: { unpin: [code] } }]
+    : [code, BY_DELETION[code] ?? `${aboutReason(code)} ${sentence(remedyFor(code))}`];
 }
 
-function lackOfRoom({ workloads }: Snapshot, unplaced: DrainTrial['unplaced']): DrainObstacle[] {
+type Unplaced = DrainTrial['unplaced'];
+
+function podNames(unplaced: Unplaced): string[] {
+  return unplaced.map(({ workload, replica }) => `${workload.split('/')[0]}/${replica}`);
+}
+
+/** Blames a rule if all pods have a node without it, and otherwise a lack of room. */
+function lackOfNodes(snapshot: Snapshot, { options }: Plan, unplaced: Unplaced): DrainObstacle[] {
   if (unplaced.length === 0) return [];
+  const [cause] =
+    Object.entries(WITHOUT_RULE).find(
+      ([, without]) =>
+        tryDrain({ ...snapshot, workloads: snapshot.workloads.map(without) }, options).unplaced.length === 0,
+    ) ?? [];
+  if (cause === undefined) return lackOfRoom(snapshot, unplaced);
+  const sources = new Set(unplaced.map(({ from }) => from));
+  const zones = new Set(
+    snapshot.nodes.flatMap(({ name, labels }) => (sources.has(name) && labels?.[ZONE]) || []),
+  );
+  const where = zones.size > 0 ? ` in zone ${someOf([...zones].map(plain), 40)}` : '';
+  const subjects = podNames(unplaced);
+  const message = `The rule ${cause} allows ${someOf(subjects, 40)} on no other node that has room. Add nodes${where}, or relax that rule in the pod template.`;
+  return [{ cause, subjects, message }];
+}
+
+function lackOfRoom({ workloads }: Snapshot, unplaced: Unplaced): DrainObstacle[] {
   const requests = new Map(workloads.map((each) => [workloadKey(each), each.requests]));
   const sums = new Map<string, bigint>();
   for (const [resource, amount] of unplaced.flatMap(({ workload }) =>
@@ -185,7 +230,7 @@ function lackOfRoom({ workloads }: Snapshot, unplaced: DrainTrial['unplaced']): 
       ? `${Math.ceil(Number(units) / 2 ** 20)}Mi of memory`
       : `${formatUnits(resource, units)} ${resource}`,
   );
-  const subjects = unplaced.map(({ workload, replica }) => `${workload.split('/')[0]}/${replica}`);
+  const subjects = podNames(unplaced);
   const message = `No other node takes ${someOf(subjects, 40)}. Add matching nodes with room for ${[counted(unplaced.length, 'pods'), ...amounts].join(', ')}.`;
   return [{ cause: 'room', subjects, message }];
 }

@@ -138,6 +138,23 @@ describe('--evacuate', () => {
     );
   });
 
+  test('names a spread constraint that leaves no node, and its zone', async () => {
+    const snapshot = {
+      nodes: zonedNodes('a1 b1 c1'),
+      workloads: [appOn('web', 'a1 b1 c1', 'DoNotSchedule')],
+    };
+    expect((await screen(snapshot, '--evacuate c1')).stdout.replaceAll(/\s+/g, ' ')).toMatch(
+      /rule topology-spread allows .* Add nodes in zone c,/,
+    );
+  });
+
+  test('proves that no fewer moves would do', async () => {
+    const workloads = Array.from({ length: 20 }, (_, i) => appOn(`app${i}`, i % 2 ? 'a1 b1' : 'a2 b2'));
+    const snapshot = { nodes: zonedNodes('a1 a2 a3 a4 b1 b2 b3 b4'), workloads };
+    const { objective } = await planOf(snapshot, '--evacuate a1,a2,b1,b2 --nodes-per-slot 1');
+    expect(objective.levels).toContainEqual({ name: 'moves', value: '40', bound: '40', gap: '0' });
+  });
+
   test('says how much room is lacking', async () => {
     expect((await screen(TIGHT, '--evacuate a,b')).stdout.replaceAll(/\s+/g, ' ')).toContain(
       'room for 4 pods, 4 cpu',

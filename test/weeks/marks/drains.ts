@@ -64,6 +64,17 @@ export const DRAINS: readonly Story[] = [
     },
   },
   {
+    name: 'a rollback also undoes the moves from before a drain was continued',
+    async play(site) {
+      site.startJob('report', 'a');
+      for (let runs = 0; runs < 2; runs++) {
+        await site.run(drain, 'a', 'b', '--yes', '--timeout', '4m');
+        await site.wait(3);
+      }
+      assert.deepEqual([await site.run(rollback), site.cordoned, site.inUse], [0, '', 'abcde']);
+    },
+  },
+  {
     name: 'drain writes nothing for a dry run, a wrong selection or a blocked node',
     async play(site) {
       site.protect('b');
