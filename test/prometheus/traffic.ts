@@ -139,6 +139,7 @@ export async function checkTraffic(prometheus: string, objects: string): Promise
     ['finding no traffic is a warning', await reads('none', {}, /no traffic.*cluster="none"/)],
     ["Istio's response times are read", (await times('young')) === expected],
     ["OBI's response times are read", (await times('obi')) === expected],
+    ["OBI's gRPC response times are read", (await times('grpc')) === expected],
     ['a workload without requests has no response time', (await times('obi', 'shop/db')) === '[null,null]'],
   ];
 }
