@@ -49,6 +49,8 @@ const FLAGS = {
 /** Like `kubectl drain`, the command waits until `--timeout`. A year stands for no limit. */
 const NO_LIMIT_S = 365 * 86_400;
 
+const HELD_BACK = 'The other pods of these nodes stay too, until each node can be emptied as a whole.';
+
 export const drain: Command = {
   summary: 'Empty nodes for maintenance, starting new pods first',
   help: `kubectl restow drain NODE... | -l SELECTOR [options]
@@ -120,10 +122,10 @@ async function planned(request: PlanRequest, terminal: Terminal): Promise<Plan> 
   const obstacles = drainObstacles({ request, plan });
   const lines = obstacles.map(
     ({ message, subjects }) =>
-      `  ${message}${subjects.length > 2 ? `\n    All: ${subjects.join(', ')}` : ''}`,
+      `  ${message}${subjects.some((name) => !message.includes(name)) ? `\n    All: ${subjects.join(', ')}` : ''}`,
   );
   if (obstacles.some(({ cause }) => !TEMPORARY_PINS.has(cause)))
-    throw new Failure([`${drainHeadline({ plan })}`, ...lines].join('\n'));
+    throw new Failure([`${drainHeadline({ plan })}`, ...lines, HELD_BACK].join('\n'));
   if (lines.length > 0) terminal.say(['The drain will wait for these pods:', ...lines].join('\n'));
   return plan;
 }
