@@ -296,6 +296,12 @@ test.each([
   expect((await cycle([...SHOP, { ...sick, metadata }], NOW)).text).toContain(`Reason: ${code}`);
 });
 
+test('failed nodes are not announced as a saving', async () => {
+  const failed = node('d', {}, { status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } });
+  expect((await cycle(SHOP)).said.join()).toContain('Save ');
+  expect((await cycle([...SHOP, failed])).said.join()).not.toContain('Save ');
+});
+
 test('the planning settings hold beside back-offs, and may name what has left the cluster', async () => {
   const planned = (planning: object) =>
     emptied(SHOP, NOW, backOff('workload', 'shop/old'), 'automatic', { planning });
