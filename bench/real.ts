@@ -38,7 +38,7 @@ const SIDES: Record<string, Side> = {
   price: { hasAgent: true, values: ['agent.config.planning.objective.kind=lexicographic'] },
   after: { hasAgent: true, startsLate: true },
   ...(program
-    ? { tuned: { threshold: 0.8 } }
+    ? { tuned: { threshold: 0.8 }, packing: { threshold: 0.8, scoring: 'MostAllocated' } }
     : {
         balanced: { consolidation: { policy: 'Balanced' } },
         'restow-balanced': { hasAgent: true, consolidation: { policy: 'Balanced' } },
@@ -109,7 +109,7 @@ printRow(
   'Nodes gone, reported / metered',
   'Model: bill, restarts, seconds',
 );
-for (const { cluster, side, played, scenario, workLimit, threshold, consolidation } of rows) {
+for (const { cluster, side, played, scenario, workLimit, threshold, scoring, consolidation } of rows) {
   const { restarts, outages, byRestow, pendingSeconds, reported, gone = [], nodes } = played;
   const policy = workLimit ? { ...policyBeside(autoscaler), workLimit } : undefined;
   const modelled =
@@ -118,6 +118,7 @@ for (const { cluster, side, played, scenario, workLimit, threshold, consolidatio
       {
         ...scenario,
         tuning: threshold,
+        ...(scoring && { scoring }),
         ...(consolidation?.policy === 'Balanced' && { consolidationPolicy: 'Balanced' }),
         policy,
       },

@@ -27,6 +27,8 @@ export interface Side {
   readonly hasAgent?: boolean;
   /** Cluster Autoscaler's utilization threshold. */
   readonly threshold?: number;
+  /** The scheduler's scoring strategy, if it is not the default. */
+  readonly scoring?: 'MostAllocated';
   readonly consolidation?: Consolidation;
   /** More chart values, as `helm --set` takes them. */
   readonly values?: readonly string[];
@@ -74,7 +76,7 @@ function valuesFor({ speed, workLimit, values = [] }: Playing, autoscaler: Autos
 /** Plays a case on a fresh control plane. */
 export async function play(played: Case, playing: Playing): Promise<Played> {
   const { start, churnSeed } = played;
-  const { hours, speed, program, threshold, workLimit, name } = playing;
+  const { hours, speed, program, threshold, scoring, workLimit, name } = playing;
   start.playEvents();
   start.reconcile();
   const types = [
@@ -82,7 +84,12 @@ export async function play(played: Case, playing: Playing): Promise<Played> {
   ];
   const priceOf = (labels?: Record<string, string>) =>
     types.find(({ name }) => name === labels?.[TYPE_LABEL])?.price ?? Number.NaN;
-  const cluster = await startCluster({ ...WITHOUT_POLICIES, silence: 3600 });
+  const pluginConfig = [{ name: 'NodeResourcesFit', args: { scoringStrategy: { type: scoring } } }];
+  const cluster = await startCluster({
+    ...WITHOUT_POLICIES,
+    silence: 3600,
+    ...(scoring && { profiles: [{ schedulerName: 'default-scheduler', pluginConfig }] }),
+  });
   const { api } = cluster;
   const stops: (() => void)[] = [];
   try {
