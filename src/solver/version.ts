@@ -2,4 +2,4 @@
 export const SOLVER_VERSION = '0.4.0+4502eff44d68';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.4.0+af5945da1426';
+export const CONVERTER_VERSION = '0.4.0+b724b89bb4fa';

@@ -98,7 +98,7 @@ test('the report and the doctor price the nodes that only Karpenter can drain', 
     );
   expect(await warningsWith({})).toEqual([expect.stringMatching(/3 nodes .* shop\/db, shop\/solo\./)]);
   const solo =
-    /1 node that Restow cannot empty, because of shop\/solo. These nodes cost 730 USD a month, 548 of it/;
+    /1 node that Restow cannot empty, because of shop\/solo. These nodes cost 730 USD a month, 548 of it.* consolidationPolicy: Balanced/;
   expect(await warningsWith(REPLICATED)).toEqual([expect.stringMatching(solo)]);
   expect(nodesLeftToKarpenter(cluster)[0].reason).toMatch(solo);
   expect(await warningsWith({ allowRecreate: true })).toEqual([]);

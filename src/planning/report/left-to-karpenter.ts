@@ -58,7 +58,7 @@ export function leftToKarpenter({ snapshot, options }: PlanRequest): ReportWarni
   const cost = nodes.every(({ pricePerHour }) => pricePerHour !== undefined)
     ? ` These nodes cost ${all} ${snapshot.currency ?? DEFAULT_CURRENCY} a month, ${part} of it for capacity that no pod requests.`
     : '';
-  const message = `Karpenter can drain ${counted(nodes.length, 'nodes')} that Restow cannot empty, because of ${subject}.${cost} Keep consolidationPolicy: WhenEmptyOrUnderutilized.`;
+  const message = `Karpenter can drain ${counted(nodes.length, 'nodes')} that Restow cannot empty, because of ${subject}.${cost} Use consolidationPolicy: Balanced, or WhenEmptyOrUnderutilized before Karpenter 1.14.`;
   return [{ code: LEFT_TO_KARPENTER, subject, message }];
 }
 
