@@ -3,7 +3,9 @@
  * until interrupted. `-- --seed 2` generates another, and `-- --no-admission-policies` turns off
  * MutatingAdmissionPolicy.
  */
+import { dirname } from 'node:path';
 import { readFlags } from '../../client/terminal/flags.ts';
+import { binary } from './build/build.ts';
 import { example } from './example.ts';
 import { install } from './runs/run.ts';
 import { bringToLife } from './scene.ts';
@@ -17,5 +19,7 @@ const cluster = await startCluster({ admissionPolicies: !values['no-admission-po
 await bringToLife(cluster, example(Number(values.seed)));
 await install(cluster);
 console.log(`export KUBECONFIG=${cluster.kubeconfig}
-The same without rights: ${cluster.restrictedKubeconfig}
-What was asked:          ${cluster.auditLog}`);
+export PATH="${dirname(binary('kubectl'))}:$PATH"
+# Kubeconfig of a user without permissions: ${cluster.restrictedKubeconfig}
+# Audit log: ${cluster.auditLog}
+# The cluster is ready. Paste the two exports into another terminal. Ctrl-C deletes the cluster.`);
