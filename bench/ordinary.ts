@@ -29,6 +29,8 @@ const policy = {
   ...JSON.parse(values.policy),
 };
 mkdirSync(values.results, { recursive: true });
+// The agent would catch the signal and stop, and the rest of its day would be stored as a finished run.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1));
 
 /** Plays a scenario, unless its result is on disk. */
 async function resultOf(scenario: Scenario): Promise<Metered> {
