@@ -48,11 +48,19 @@ export function withNetworkFile(
 }
 
 /** What a run knows of the network: the plan's copy, overridden by the network file. */
-export function networkOfRun(planned: Network, { amendCalls, ...stated }: StatedNetwork): Network {
+export function networkOfRun(
+  planned: Network,
+  { amendCalls, ...stated }: StatedNetwork,
+  warn: Warn,
+): Network {
   const joined = { ...planned, ...stated };
+  if (!amendCalls) return joined;
+  if (joined.latency) return { ...joined, calls: amendedCalls(joined.calls ?? [], amendCalls) };
   // A run measures nothing. Without the latencies, a limit would refuse every move between locations.
-  if (!amendCalls || !joined.latency) return joined;
-  return { ...joined, calls: amendedCalls(joined.calls ?? [], amendCalls) };
+  warn(
+    'This run has no latencies, so its checks and repairs ignore "amendCalls". Add "latency" to the --network file, or plan with --keep-latency.',
+  );
+  return joined;
 }
 
 /** Latency between locations and traffic between workloads. What Prometheus cannot provide stays unknown, with a warning. */

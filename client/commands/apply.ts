@@ -127,7 +127,12 @@ export async function checkAndApply(
   const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
   const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
   const ofPlan = runSpecOf(plan, snapshot, prices);
-  const planned = { ...ofPlan, network: networkOfRun(ofPlan.network ?? {}, network), terms, approval };
+  const planned = {
+    ...ofPlan,
+    network: networkOfRun(ofPlan.network ?? {}, network, warner(terminal)),
+    terms,
+    approval,
+  };
   const repaired = await preflight(kube, cluster, planned, ungated, {
     api: gatekeeper.api,
     mayShrink: true,

@@ -142,11 +142,14 @@ test('a run checks an amended limit only where it knows the latency', () => {
   const call = { from: 'web', to: 'cart', stress: '1' };
   const amendCalls = [{ from: 'web', to: 'cart', maxLatencyMicroseconds: 5 }];
   const latency = { pairs: [] };
-  expect(networkOfRun({ calls: [call] }, { amendCalls })).toEqual({ calls: [call] });
-  expect(networkOfRun({ calls: [call], latency }, { amendCalls })).toEqual({
+  const warnings: string[] = [];
+  const warn = (text: string) => warnings.push(text);
+  expect(networkOfRun({ calls: [call] }, { amendCalls }, warn)).toEqual({ calls: [call] });
+  expect(networkOfRun({ calls: [call], latency }, { amendCalls }, warn)).toEqual({
     latency,
     calls: [{ ...call, maxLatencyMicroseconds: 5 }],
   });
+  expect(warnings).toEqual([expect.stringContaining('ignore "amendCalls"')]);
 });
 
 test('unmeasured zones have the latency that is given for them', async () => {
