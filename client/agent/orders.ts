@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../src/model/plan.ts';
 import { countsOf, occupiedNodes } from '../../src/model/replicas/placement.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
+import type { ComplianceRule } from '../../src/network/compliance.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
@@ -159,11 +160,12 @@ export class Orders {
     const service = this.#service;
     const listed = await service?.approved(signal);
     if (service === undefined || (listed && (await holdOf(this.#kube, this.#config)))) return 'waiting';
+    const rules = listed && (await service.complianceRules());
     const claim = listed && (await service.claim(listed.id, CLAIM_S));
     if (listed === undefined || claim === undefined) return 'begun';
     const plan = await service.plan(listed.id);
     const state = read(await collect(this.#kube), this.#config.prices, 'the cluster');
-    const validated = await this.#accept(plan, state, this.#config);
+    const validated = await this.#accept(plan, state, this.#config, rules);
     if ('commission' in validated) return this.#begin({ plan: listed.id, claim }, validated, state);
     await service.end(listed.id, claim, 'failed', validated.why);
     await this.#close(listed.id, 'refused', validated.why, validated.culprits);
@@ -171,8 +173,13 @@ export class Orders {
   }
 
   /** Checks a plan against the policy and the cluster. */
-  async #accept(plan: unknown, state: ClusterState, config: AgentConfig): Promise<ValidatedPlan | Refusal> {
-    const validated = validatePlan(plan, state, config, await this.#ledger.movedToday());
+  async #accept(
+    plan: unknown,
+    state: ClusterState,
+    config: AgentConfig,
+    rules?: readonly ComplianceRule[],
+  ): Promise<ValidatedPlan | Refusal> {
+    const validated = validatePlan(plan, state, config, await this.#ledger.movedToday(), rules);
     if (typeof validated === 'string') return { why: validated };
     const checked = await checkedRun(this.#kube, validated.commission, state.collected, config.policy);
     if (!(checked instanceof Failure)) {

@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import type { ComplianceRule } from '../../src/network/compliance.ts';
 import type { JudgedLevel, Observation, ServiceLevel } from '../../src/network/service-levels.ts';
 import { Failure, unreachable } from '../terminal/failure.ts';
 
@@ -68,6 +69,10 @@ export class Service {
 
   async targets(): Promise<ServiceLevel[]> {
     return ((await this.#ask('GET', '/targets')) as { targets: ServiceLevel[] }).targets;
+  }
+
+  async complianceRules(): Promise<ComplianceRule[]> {
+    return ((await this.#ask('GET', '/targets')) as { compliance?: ComplianceRule[] }).compliance ?? [];
   }
 
   async observe(observations: readonly Observation[]): Promise<Judged> {

@@ -1,5 +1,6 @@
 import { withOpenable } from '../../src/model/options/openable.ts';
 import { Plan } from '../../src/model/plan.ts';
+import { allowsMoves, type ComplianceRule } from '../../src/network/compliance.ts';
 import { rebind } from '../../src/planning/rebind.ts';
 import { movedUnprotected } from '../../src/planning/unprotected.ts';
 import type { ClusterState } from '../cluster/source.ts';
@@ -23,6 +24,7 @@ export interface ValidatedPlan {
  * Turns a plan into a run within the agent's policy. `preflight` and the run then check every move against the
  * cluster.
  * @param movedToday replicas moved in the last 24 hours
+ * @param rules the deployment's compliance rules. A plan that no target triggered may ignore some.
  * @returns the run, or the reason for refusing the plan
  */
 export function validatePlan(
@@ -30,6 +32,7 @@ export function validatePlan(
   { snapshot }: Pick<ClusterState, 'snapshot'>,
   { policy, prices, terms: runPolicy }: Pick<AgentConfig, 'policy' | 'prices' | 'terms'>,
   movedToday: number,
+  rules: readonly ComplianceRule[] = [],
 ): ValidatedPlan | string {
   const read = Plan.safeParse(given);
   if (!read.success) return 'cannot parse the plan: the agent may be older than the service';
@@ -70,15 +73,16 @@ export function validatePlan(
   // A repair must not move them either.
   const { exclude } = approved.limits ?? {};
   const workloads = [...(exclude?.workloads ?? []), ...unprotected.map(({ workload }) => workload)];
+  const bound = rebind(slots, snapshot);
   const approval = {
     ...approved,
+    compliance: rules.filter((rule) => allowsMoves(rule, snapshot, movesOf(bound))),
     ...(unprotected.length > 0 && { limits: { ...approved.limits, exclude: { ...exclude, workloads } } }),
     maxMoves: Math.min(approved.maxMoves, (policy.movesPerDay ?? Number.POSITIVE_INFINITY) - movedToday),
     namespaces: approved.namespaces ?? (policy.namespaces.includes('*') ? undefined : policy.namespaces),
     adopt: policy.adopt ?? false,
     batchSize: policy.movesPerSlot,
   };
-  const bound = rebind(slots, snapshot);
   return {
     commission: { ...runSpecOf({ ...plan, slots }, snapshot, prices), options, terms: runPolicy, approval },
     places: Object.fromEntries(

@@ -3,7 +3,8 @@ import { ErrorList } from '../model/input/error-list.ts';
 import { noWorkload } from '../model/input/pairs.ts';
 import { hasErrors } from '../model/input/snapshot-errors.ts';
 import type { InputErrors } from '../model/input-error.ts';
-import { refKey, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
+import type { Move } from '../model/plan.ts';
+import { type Node, refKey, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 
 /**
  * Limits where workloads may go in plans for response time targets. A workload must match all given names and
@@ -38,9 +39,7 @@ export function unknownToCompliance(
 export function withCompliance(snapshot: Snapshot, rules: readonly ComplianceRule[]): Snapshot {
   const numbered = rules.map((rule, i) => ({ rule, label: `${ALLOWED}${i}` }));
   const nodes = snapshot.nodes.map((node) => {
-    // A node without a location is its own location.
-    const location = node.location ?? node.name;
-    const marks = numbered.filter(({ rule }) => rule.locations?.includes(location));
+    const marks = numbered.filter(({ rule }) => allowsNode(rule, node));
     if (marks.length === 0) return node;
     return {
       ...node,
@@ -56,6 +55,22 @@ export function withCompliance(snapshot: Snapshot, rules: readonly ComplianceRul
     return { ...workload, nodeSelector: { ...workload.nodeSelector, ...selector } };
   });
   return { ...snapshot, nodes, workloads };
+}
+
+/** Whether the rule allows all the moves. A node that the snapshot lacks is in no allowed location. */
+export function allowsMoves(
+  rule: ComplianceRule,
+  { nodes, workloads }: Snapshot,
+  moves: readonly Move[],
+): boolean {
+  const ruled = new Set(workloads.filter((workload) => isAbout(rule, workload)).map(workloadKey));
+  const allowed = new Set(nodes.filter((node) => allowsNode(rule, node)).map(({ name }) => name));
+  return moves.every(({ workload, to }) => !ruled.has(workload) || allowed.has(to));
+}
+
+/** A node without a location is its own location. */
+function allowsNode({ locations = [] }: ComplianceRule, { name, location = name }: Node): boolean {
+  return locations.includes(location);
 }
 
 function isAbout({ workloads, matchLabels }: ComplianceRule, workload: Workload): boolean {

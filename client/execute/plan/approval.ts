@@ -11,6 +11,7 @@ import type { Move, Plan } from '../../../src/model/plan.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
+import type { ComplianceRule } from '../../../src/network/compliance.ts';
 import { namespaceOf, podKey } from '../observe/lookup.ts';
 import { fallbackTypes } from './fallback-types.ts';
 import { type RunRoom, runRoomOf } from './room.ts';
@@ -51,6 +52,8 @@ export interface Approval {
   /** The most slots that repairs may stretch the run to. */
   readonly maxSlots?: number;
   readonly limits?: Pick<Options, 'budgets' | 'exclude' | 'pools' | 'keep'>;
+  /** The deployment's compliance rules that the plan follows, and so its repairs too. */
+  readonly compliance?: readonly ComplianceRule[];
   /** The plan's reserve, and the empty nodes that it needs. */
   readonly reserve?: { readonly parts: ReserveParts; readonly spare: readonly string[] };
   readonly room?: RunRoom;

@@ -7,6 +7,7 @@ import type { Options } from '../../../src/model/options.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import type { Violation } from '../../../src/model/violation.ts';
+import { allowsMoves, withCompliance } from '../../../src/network/compliance.ts';
 import { embedded } from '../../planner/embedded.ts';
 import { podKey } from '../observe/lookup.ts';
 import { afterSlots, movesOf, type RunSlot, withoutPods } from './approval.ts';
@@ -182,7 +183,8 @@ async function solved(input: RepairInput, goal: Options): Promise<readonly RunSl
   const isHalfway = input.start().moves.length > 0;
   for (const relaxed of isHalfway ? [{ keepSpread: false }, {}] : [{}]) {
     const { slots } = await embedded.plan({
-      snapshot,
+      // Only the search sees the rules as node selectors, because those would also narrow the checked spreads.
+      snapshot: withCompliance(snapshot, approval.compliance ?? []),
       // These defaults bind only a plan that states them.
       options: { keepMajority: false, reserve: 'none', ...options, ...limits, budgets, ...relaxed, ...goal },
     });
@@ -209,7 +211,9 @@ function violationsOf({ snapshot, start, options }: RepairInput, slots: readonly
 
 export function isValid(input: RepairInput, slots: readonly RunSlot[]): boolean {
   const isAllowed = movesOf(slots).length <= input.movesLeft && slots.length <= (input.slotsLeft ?? Infinity);
-  return isAllowed && violationsOf(input, slots).length === 0;
+  const { compliance = [] } = input.approval;
+  const isCompliant = compliance.every((rule) => allowsMoves(rule, input.snapshot, movesOf(slots)));
+  return isAllowed && isCompliant && violationsOf(input, slots).length === 0;
 }
 
 function downtimeOf(slots: readonly RunSlot[]): number {

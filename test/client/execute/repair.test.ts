@@ -167,3 +167,23 @@ test('the agent splits large slots, and keeps repairs within its daily limit', (
     commission: { approval: { batchSize: 1, maxMoves: 3, adopt: false, namespaces: ['shop'], idle: [] } },
   });
 });
+
+test.each([
+  ['no rule', [], ['new-0 b', 'web-0 b', 'web-1 b']],
+  ['a location', [{ workloads: ['shop/new'], locations: ['spare'] }], ['new-0 spare', 'web-0 b', 'web-1 b']],
+  ['a workload that must stay', [{ workloads: ['shop/new'] }], []],
+  ['no usable location', [{ workloads: ['shop/new'], locations: ['elsewhere'] }], []],
+])('a repair follows the compliance rules: %s', async (_, compliance, expected) => {
+  const others = [...deployment('one', ['b']), ...deployment('two', ['spare'])];
+  const { moves } = await repaired([...WEB, ...others, ...deployment('new', ['a'])], { compliance });
+  expect(moves).toEqual(expected);
+});
+
+test('the agent binds a run to the compliance rules that its plan follows', () => {
+  const followed = [{ workloads: ['shop/web'], locations: ['b'] }, { workloads: ['shop/other'] }];
+  const ignored = [{ workloads: ['shop/web'], locations: ['spare'] }, { workloads: ['shop/web'] }];
+  const config = { policy: { namespaces: ['shop'] }, prices: {}, terms: {} };
+  expect(validatePlan(plan, cluster(WEB), config, 0, [...ignored, ...followed])).toMatchObject({
+    commission: { approval: { compliance: followed } },
+  });
+});

@@ -66,7 +66,13 @@ export async function testTargets(cases: Cases): Promise<void> {
       await until('the service knows the cluster', () => service.ask('GET', '').then(() => true));
       // Without a cool-down, only the agent can prevent a second plan.
       const targets = [{ name: 'web', maxMicroseconds: 30_000 }];
-      await service.ask('PUT', '/targets', { targets, coolDownSeconds: 0, options: { strategy: 'hybrid' } });
+      const compliance = [{ workloads: ['api'] }];
+      await service.ask('PUT', '/targets', {
+        targets,
+        compliance,
+        coolDownSeconds: 0,
+        options: { strategy: 'hybrid' },
+      });
       await mesh.untilObserved(1);
       const { calls, latency } = await service.ask<Snapshot>('GET', '/snapshot');
       return [
