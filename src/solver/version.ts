@@ -2,4 +2,4 @@
 export const SOLVER_VERSION = '0.4.0+4502eff44d68';
 
 /** The same for the converter, the built-in prices and reports. An answer to a request's bytes depends on both. */
-export const CONVERTER_VERSION = '0.4.0+b724b89bb4fa';
+export const CONVERTER_VERSION = '0.4.0+6822c4b7c2d4';
