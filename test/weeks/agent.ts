@@ -15,6 +15,7 @@ import { Clock } from './clock.ts';
 
 /** A hundredth of the default, so that a week takes seconds. */
 export const WORK_LIMIT = 50_000;
+const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const CHART = parse(readFileSync(join(import.meta.dirname, '../../charts/restow/values.yaml'), 'utf8'));
 
 export const clock = new Clock();
@@ -44,6 +45,8 @@ export async function settle(store: MemoryKube, seen: number, reconcile: () => v
 
 export class SimulatedAgent {
   isWorking = false;
+  /** The signal listeners that are not the agent's, and so outlive it. */
+  readonly #callerListeners = SIGNALS.flatMap((signal) => process.listeners(signal));
   readonly #store: MemoryKube;
   readonly #say: (line: string) => void;
   readonly #folder = mkdtempSync(join(tmpdir(), 'restow-week-'));
@@ -132,6 +135,8 @@ export class SimulatedAgent {
   #kill(): void {
     clock.dropTimers();
     this.#store.dropWatches();
-    for (const signal of ['SIGINT', 'SIGTERM']) process.removeAllListeners(signal);
+    for (const signal of SIGNALS)
+      for (const listener of process.listeners(signal))
+        if (!this.#callerListeners.includes(listener)) process.off(signal, listener);
   }
 }
