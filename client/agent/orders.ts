@@ -160,7 +160,7 @@ export class Orders {
     const service = this.#service;
     const listed = await service?.approved(signal);
     if (service === undefined || (listed && (await holdOf(this.#kube, this.#config)))) return 'waiting';
-    const rules = listed && (await service.complianceRules());
+    const rules = listed && (await service.targets()).compliance;
     const claim = listed && (await service.claim(listed.id, CLAIM_S));
     if (listed === undefined || claim === undefined) return 'begun';
     const plan = await service.plan(listed.id);

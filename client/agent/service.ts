@@ -13,6 +13,12 @@ export interface Listed {
   readonly claim?: { readonly number: number };
 }
 
+/** A deployment's response time targets, and the rules for the plans that they trigger. */
+interface Targets {
+  readonly targets: readonly ServiceLevel[];
+  readonly compliance?: readonly ComplianceRule[];
+}
+
 /** The answer to observations. */
 interface Judged {
   readonly targets: readonly (JudgedLevel & { readonly warnings?: readonly string[] })[];
@@ -67,12 +73,8 @@ export class Service {
     await this.#ask('PUT', '/reported-saving', { body });
   }
 
-  async targets(): Promise<ServiceLevel[]> {
-    return ((await this.#ask('GET', '/targets')) as { targets: ServiceLevel[] }).targets;
-  }
-
-  async complianceRules(): Promise<ComplianceRule[]> {
-    return ((await this.#ask('GET', '/targets')) as { compliance?: ComplianceRule[] }).compliance ?? [];
+  async targets(): Promise<Targets> {
+    return (await this.#ask('GET', '/targets')) as Targets;
   }
 
   async observe(observations: readonly Observation[]): Promise<Judged> {

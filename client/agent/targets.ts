@@ -56,7 +56,8 @@ export class TargetReporter {
   async #observations(snapshot: Snapshot, warn: Warn): Promise<Observation[]> {
     const { prometheus, selector, responseWindowMs: windowMs } = this.#settings;
     const observations: Observation[] = [];
-    for (const { name, quantile } of await this.#service.targets()) {
+    const { targets } = await this.#service.targets();
+    for (const { name, quantile } of targets) {
       const workload = workloadOfTarget(snapshot, name);
       const time = workload && (await responseTime(prometheus, { workload, quantile, windowMs, selector }));
       const why = workload ? 'Prometheus has no recent requests to it' : "it is no workload's NAMESPACE/NAME";

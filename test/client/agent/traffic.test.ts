@@ -169,7 +169,7 @@ test('only measured targets are reported, and none for one window after a run', 
   const { world, said, say, settings, read } = await setUp();
   const snapshot = await read();
   const observe = vi.fn(async () => ({ targets: [], outcome: 'kept' }));
-  const targets = async () => ['web', 'shop/api', 'GET /"}'].map((name) => ({ name }));
+  const targets = async () => ({ targets: ['web', 'shop/api', 'GET /"}'].map((name) => ({ name })) });
   const reporter = new TargetReporter({ targets, observe } as never, settings, say);
   reporter.noteRun();
   await reporter.report(snapshot);
