@@ -86,7 +86,7 @@ export class Service {
       headers: {
         Authorization: `Bearer ${this.#key}`,
         'Content-Type': 'application/json',
-        'Restow-Plan-Form': '0.5',
+        'Restow-Plan-Form': '0.6',
       },
       ...(body && { body: JSON.stringify(body) }),
     });
