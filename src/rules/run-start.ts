@@ -2,16 +2,14 @@
  * Some rules compare with the initial placement: a latency that was already too high may stay so, for example.
  * Halfway through a run, this file reconstructs that placement for the checker.
  */
-import { applyPlan } from '../../../src/model/apply-plan.ts';
-import type { Options } from '../../../src/model/options.ts';
-import type { Move } from '../../../src/model/plan.ts';
-import { replicasOf } from '../../../src/model/replicas/replicas.ts';
-import { type Node, type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
-import type { Rule, Violation } from '../../../src/model/violation.ts';
-import { ownerKey } from '../../../src/planning/rebind.ts';
-import { podKey } from '../observe/lookup.ts';
-import { movesOf, type RunSlot } from './approval.ts';
-import { brokenBy } from './slot-check.ts';
+import { applyPlan } from '../model/apply-plan.ts';
+import type { Options } from '../model/options.ts';
+import type { Move } from '../model/plan.ts';
+import { ownerKey } from '../model/replicas/owners.ts';
+import { replicasOf } from '../model/replicas/replicas.ts';
+import { type Node, type Snapshot, workloadKey } from '../model/snapshot.ts';
+import type { Rule, Violation } from '../model/violation.ts';
+import { brokenBy, movesOf, type Slots } from './slot-check.ts';
 
 /** The current cluster with the run's finished moves reversed, so that changes made by others still count. */
 export interface RunStart {
@@ -47,7 +45,8 @@ export function sourceNodesOf(moves: readonly Move[], snapshot: Snapshot): Node[
  * @param snapshot the current cluster, including source nodes that were removed
  */
 export function rewind(snapshot: Snapshot, finished: readonly Move[], remaining: readonly Move[]): RunStart {
-  const toMove = new Set(remaining.map(podKey));
+  const keyOf = ({ workload, replica }: Move): string => `${ownerKey(workload)} ${replica}`;
+  const toMove = new Set(remaining.map(keyOf));
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
   const replicas = snapshot.workloads.flatMap((each) =>
     replicasOf(each).map(
@@ -64,7 +63,7 @@ export function rewind(snapshot: Snapshot, finished: readonly Move[], remaining:
   for (const move of finished.toReversed().filter(({ from }) => nodes.has(from))) {
     const onTarget = byOwner.get(ownerKey(move.workload))?.filter(({ from }) => from === move.to) ?? [];
     // A replica that has yet to move was on the target all along.
-    const replica = onTarget.find((each) => !toMove.has(podKey(each))) ?? onTarget[0];
+    const replica = onTarget.find((each) => !toMove.has(keyOf(each))) ?? onTarget[0];
     if (replica !== undefined) replica.from = move.from;
   }
   const moves = replicas.filter(({ from, to }) => from !== to);
@@ -75,7 +74,7 @@ export function rewind(snapshot: Snapshot, finished: readonly Move[], remaining:
 /** Drops the violations that exist only because the half-moved cluster was mistaken for the start. */
 export function confirmedFromStart(
   violations: readonly Violation[],
-  slots: readonly RunSlot[],
+  slots: Slots,
   start: () => RunStart,
   options: Options,
 ): Violation[] {

@@ -1,17 +1,28 @@
-import { checkPlan } from '../../../src/model/check/index.ts';
-import { withRole } from '../../../src/model/options/roles.ts';
-import { type Options, resolveOptions } from '../../../src/model/options.ts';
-import type { Move, Plan } from '../../../src/model/plan.ts';
-import { replicasOf } from '../../../src/model/replicas/replicas.ts';
-import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
-import type { Violation } from '../../../src/model/violation.ts';
+import { applyPlan } from '../model/apply-plan.ts';
+import { checkPlan } from '../model/check/index.ts';
+import { withRole } from '../model/options/roles.ts';
+import { type Options, resolveOptions } from '../model/options.ts';
+import type { Move, Plan } from '../model/plan.ts';
+import { replicasOf } from '../model/replicas/replicas.ts';
+import { type Snapshot, workloadKey } from '../model/snapshot.ts';
+import type { Violation } from '../model/violation.ts';
+import { carriedBy } from './under-rules.ts';
+
+export type Slots = readonly { readonly moves: readonly Move[] }[];
+
+export function movesOf(slots: Slots): Move[] {
+  return slots.flatMap((slot) => slot.moves);
+}
+
+/** The snapshot after the slots' moves. */
+export function afterSlots(snapshot: Snapshot, slots: Slots): Snapshot {
+  return applyPlan(snapshot, { slots: slots.map(({ moves }) => ({ moves: [...moves] })) });
+}
 
 /** The options that hold for every part of a plan: all that their role neither exempts nor counts over a whole run. */
-export function perSlotOptions({
-  options,
-  traffic,
-  rules,
-}: Pick<Plan, 'options' | 'traffic' | 'rules'>): Options {
+export function perSlotOptions(plan: Pick<Plan, 'options' | 'traffic' | 'rules'>): Options {
+  const { options, traffic } = plan;
+  const { rules } = carriedBy(plan);
   const binding = withRole(options, ({ exempt, scope }) => !exempt && !scope);
   // An earlier plan may have dropped its latencies.
   return options.keepLatency && !rules && !traffic?.latency ? { ...binding, keepLatency: false } : binding;
@@ -25,10 +36,7 @@ export function withCurrentWorkloads(moves: readonly Move[], snapshot: Snapshot)
   return withCurrentSlots([{ moves }], snapshot)[0].moves;
 }
 
-export function withCurrentSlots(
-  slots: readonly { readonly moves: readonly Move[] }[],
-  snapshot: Snapshot,
-): { moves: Move[] }[] {
+export function withCurrentSlots(slots: Slots, snapshot: Snapshot): { moves: Move[] }[] {
   const workloads = new Map<string, string>();
   for (const workload of snapshot.workloads)
     for (const { name } of replicasOf(workload))
@@ -41,11 +49,7 @@ export function withCurrentSlots(
 }
 
 /** The rules that the slots would break in the current cluster, according to the independent checker. */
-export function brokenBy(
-  slots: readonly { readonly moves: readonly Move[] }[],
-  snapshot: Snapshot,
-  options: Options,
-): Violation[] {
+export function brokenBy(slots: Slots, snapshot: Snapshot, options: Options): Violation[] {
   const plan = { slots: withCurrentSlots(slots, snapshot) };
   return checkPlan(snapshot, resolveOptions(snapshot, options), plan).violations;
 }

@@ -4,10 +4,10 @@ import { policyOf } from '../../client/drain/flags.ts';
 import { planDrain } from '../../client/drain/plan.ts';
 import { waiverWarnings } from '../../client/drain/waivers.ts';
 import { afterSlots, movesOf } from '../../client/execute/plan/approval.ts';
-import { brokenBy } from '../../client/execute/plan/slot-check.ts';
 import { readRequest } from '../../client/planning/request.ts';
 import { TERMINAL } from '../../client/terminal/terminal.ts';
 import { pendingAfterEviction } from '../../src/planning/drain/partial.ts';
+import { brokenBy } from '../../src/rules/slot-check.ts';
 import {
   budget,
   claimed,

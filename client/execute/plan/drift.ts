@@ -5,15 +5,12 @@ import { tryDrain } from '../../../src/model/check/drain-trial.ts';
 import { allowsMoves } from '../../../src/model/compliance.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Violation } from '../../../src/model/violation.ts';
 import { withoutReplicas } from '../../../src/planning/drain/pods.ts';
 import { signedMoney } from '../../../src/planning/report/wording.ts';
+import { reserveViolations, violationsOf } from '../../../src/rules/rest-of-run.ts';
 import { podKey } from '../observe/lookup.ts';
 import { afterSlots, downtimeOf, movesOf, type RunSlot } from './approval.ts';
 import type { RepairInput } from './repair-input.ts';
-import { reserveViolations } from './reserve.ts';
-import { confirmedFromStart } from './run-start.ts';
-import { brokenBy } from './slot-check.ts';
 
 /** How the cluster has drifted from the plan. Empty if the rest of the plan holds as it is. */
 export function driftOf(input: RepairInput): string[] {
@@ -55,15 +52,6 @@ function beyondApproval(input: RepairInput, slots: readonly RunSlot[]): string[]
     approval.compliance?.some((rule) => !allowsMoves(rule, snapshot, moves)) &&
       'a compliance rule forbids a move',
   ].filter((text) => typeof text === 'string');
-}
-
-/** Checks whole slots. The checker covers every order of a slot's moves, and so every split into batches. */
-function violationsOf({ snapshot, start, options }: RepairInput, slots: readonly RunSlot[]): Violation[] {
-  // The checker caps moves and slots at the number of movable pods. A run has its own allowance.
-  const violations = brokenBy(slots, snapshot, options).filter(
-    ({ rule }) => rule !== 'max-moves' && rule !== 'slot-used',
-  );
-  return confirmedFromStart(violations, slots, start, options);
 }
 
 /** The traffic charges per hour after the slots. */

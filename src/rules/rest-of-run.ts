@@ -1,0 +1,81 @@
+/** Judges the rest of a half-finished run, for Restow's executor and for the review that other executors read. */
+import { checkRule } from '../model/check/index.ts';
+import { type Options, resolveOptions } from '../model/options.ts';
+import type { Plan } from '../model/plan.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import type { Violation } from '../model/violation.ts';
+import type { RunScope } from './run-scope.ts';
+import { confirmedFromStart, type RunStart } from './run-start.ts';
+import { brokenBy, movesOf, type Slots, withCurrentSlots } from './slot-check.ts';
+
+export interface RunState {
+  /** The current cluster under the plan's rules. */
+  readonly snapshot: Snapshot;
+  /** The same without the run's own restrictions, which do not bind the scheduler. The reserve is tested on it. */
+  readonly unrestricted?: Snapshot;
+  readonly witnesses?: NonNullable<Plan['reserve']>['witnesses'];
+  /** The real names of the nodes that the run adds. */
+  readonly added?: readonly string[];
+  /** The placement at the start of the run, computed on first use. */
+  readonly start: () => RunStart;
+  readonly options: Options;
+  readonly approval: RunScope;
+}
+
+/** A run that has not begun needs no `start`. */
+export type ReserveContext = Omit<RunState, 'start'> & Partial<RunState>;
+
+/** Checks whole slots. The checker covers every order of a slot's moves, and so every split into batches. */
+export function violationsOf({ snapshot, start, options }: RunState, slots: Slots): Violation[] {
+  // The checker caps moves and slots at the number of movable pods. A run has its own allowance.
+  const violations = brokenBy(slots, snapshot, options).filter(
+    ({ rule }) => rule !== 'max-moves' && rule !== 'slot-used',
+  );
+  return confirmedFromStart(violations, slots, start, options);
+}
+
+/**
+ * The scenarios that fail after the slots, although they succeed now and did at the start of the run. Nodes that the
+ * run has cordoned count as schedulable, because it could uncordon them.
+ */
+export function reserveViolations(context: ReserveContext, slots: Slots): Violation[] {
+  const { snapshot, unrestricted = snapshot, approval, start } = context;
+  if (!approval.reserve || yieldingSources(approval, slots).length === 0) return [];
+  const found = failingScenarios(context, unrestricted, slots);
+  const before = found.length > 0 ? start?.() : undefined;
+  if (!before?.moves.length) return found;
+  const nodes = new Map([...before.snapshot.nodes, ...unrestricted.nodes].map((node) => [node.name, node]));
+  const atStart = { ...before.snapshot, nodes: [...nodes.values()] };
+  const confirmed = new Set(
+    failingScenarios(context, atStart, [before, ...slots]).map(({ subject }) => subject),
+  );
+  return found.filter(({ subject }) => confirmed.has(subject));
+}
+
+function failingScenarios(
+  { options, approval, witnesses, added = [] }: ReserveContext,
+  snapshot: Snapshot,
+  slots: Slots,
+): Violation[] {
+  const { reserve, drain, idle = [], required = [] } = approval;
+  const usable = new Set([...drain, ...(reserve?.spare ?? [])]).difference(new Set(required));
+  const nodes = snapshot.nodes.map((node) => ({
+    ...node,
+    ...(usable.has(node.name) && { unschedulable: false }),
+    ...(added.includes(node.name) && { billedWhenEmpty: false }),
+  }));
+  const cluster = { ...snapshot, nodes };
+  const staying = new Set(nodes.map(({ name }) => name)).difference(new Set([...drain, ...idle, ...added]));
+  const goal = { reserve: reserve?.parts, keep: { nodes: [...staying] }, drain: { nodes: [...required] } };
+  return checkRule('reserve', cluster, resolveOptions(cluster, { ...options, ...goal }), {
+    slots: withCurrentSlots(slots, cluster),
+    reserve: { nodes: [], witnesses },
+  });
+}
+
+/** The nodes that may stay in use for the reserve, in the order of their first moves. */
+export function yieldingSources({ reserve, required }: RunScope, slots: Slots): string[] {
+  return [
+    ...new Set(movesOf(slots).map(({ from }) => from)).difference(new Set(reserve?.isStated ? [] : required)),
+  ];
+}

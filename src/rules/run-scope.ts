@@ -1,0 +1,54 @@
+/** The nodes that a run of a plan empties, removes and adds, and the reserve that it keeps. */
+import { goalOf } from '../model/options/goals.ts';
+import { withOpenable } from '../model/options/openable.ts';
+import type { ReserveParts } from '../model/options/reserve.ts';
+import type { Plan } from '../model/plan.ts';
+import { nodesToRemove } from '../model/scheduling/removable.ts';
+import type { Node, Snapshot } from '../model/snapshot.ts';
+import { movesOf } from './slot-check.ts';
+
+export interface RunScope {
+  /** Nodes to empty. */
+  readonly drain: readonly string[];
+  /** Nodes to empty whatever that costs. */
+  readonly required?: readonly string[] | undefined;
+  /** Nodes that the plan found empty and lists for removal. */
+  readonly idle?: readonly string[];
+  /** Targets that do not exist yet. */
+  readonly open?: readonly Node[];
+  /** The plan's reserve, and the empty nodes that it needs. */
+  readonly reserve?: {
+    readonly parts: ReserveParts;
+    readonly spare: readonly string[];
+    /** Whether it also limits the moves off `required`. A default reserve yields to those. */
+    readonly isStated?: boolean;
+  };
+}
+
+/** @param snapshot the cluster before the first move */
+export function scopeOf(plan: Plan, snapshot: Snapshot): RunScope {
+  const { openable, reserve, drain: required } = plan.options;
+  const targets = new Set(movesOf(plan.slots).map(({ to }) => to));
+  const existing = new Set(snapshot.nodes.map(({ name }) => name));
+  const open = withOpenable({ nodes: [], workloads: [] }, openable, [...targets]).nodes.filter(
+    ({ name }) => targets.has(name) && !existing.has(name),
+  );
+  const spare = plan.reserve?.nodes.map(({ node }) => node) ?? [];
+  // A new node that hosts pods only temporarily is removed as unused when the run ends.
+  const removable = new Set(nodesToRemove(plan)).difference(
+    new Set([...spare, ...open.map(({ name }) => name)]),
+  );
+  const emptied = plan.slots
+    .flatMap((slot) => slot.emptied)
+    .filter((name) => removable.has(name) || required?.nodes.includes(name));
+  // A named node counts even if it is empty already, or if the plan cannot empty it yet.
+  const drain = new Set([...emptied, ...(required?.nodes ?? [])]);
+  const isStated = goalOf(plan.options) === 'evacuate' || plan.rules?.options?.reserve !== undefined;
+  return {
+    drain: [...drain],
+    required: required?.nodes,
+    idle: [...removable].filter((name) => !drain.has(name) && !targets.has(name)),
+    open,
+    ...(reserve && { reserve: { parts: reserve, spare, ...(isStated && { isStated }) } }),
+  };
+}
