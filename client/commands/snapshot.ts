@@ -1,4 +1,5 @@
 import { counted } from '../../src/model/values/counted.ts';
+import { isNodeNote } from '../../src/model/warnings/node-notes.ts';
 import { keepPseudonyms } from '../anonymous/pseudonyms.ts';
 import { anonymized } from '../anonymous/snapshot.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
@@ -32,7 +33,7 @@ ${flagHelp(FLAGS)}`,
     if (values.anonymize && values.output !== 'json' && values.output !== 'yaml')
       throw new UsageError('--anonymize needs --output json or yaml');
     const cluster = await seenForPlanning({ ...withConfiguredPrices(values), files: positionals }, terminal);
-    sayWarnings({ warnings: cluster.snapshot.warnings ?? [] }, terminal);
+    sayWarnings({ warnings: cluster.snapshot.warnings?.filter((each) => !isNodeNote(each)) ?? [] }, terminal);
     const snapshot = values.anonymize
       ? keepPseudonyms((pseudonyms) => anonymized(cluster.snapshot, pseudonyms))
       : cluster.snapshot;

@@ -37,11 +37,11 @@ test('a reservation is filled, and the cheaper on-demand node goes', async () =>
   ]);
 });
 
-test('an AKS system pool shrinks to one node, and no further', async () => {
+test('an AKS system pool of two nodes does not shrink', async () => {
   const labels = { 'kubernetes.azure.com/mode': 'system', 'kubernetes.azure.com/agentpool': 'sys' };
   const nodes = [node('n1', {}, { labels }), node('n2'), node('n3', {}, { labels })];
   const objects = list(nodes, base, deployment('dns', ['n1']), deployment('metrics', ['n3']));
-  expect((await planned(objects)).emptied).toEqual(['n3']);
+  expect((await planned(objects)).emptied).toEqual([]);
 });
 
 test('Autopilot nodes have no price and promise no saving', () => {

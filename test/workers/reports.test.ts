@@ -6,6 +6,7 @@ import type { PendingReport } from '../../src/api/reports/job-report.ts';
 import { Report } from '../../src/planning/report/format.ts';
 import { decompress, type StoredChunk } from '../../src/store/compression.ts';
 import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
+import { NODE_PURPOSES } from '../planning/node-purposes.ts';
 import { endJobs } from './end-jobs.ts';
 import { startApp } from './start-app.ts';
 
@@ -269,4 +270,8 @@ test.each([
   const { detail } = await (await post(form)).json<{ detail: string }>();
   expect(detail).toContain(`the part "${name}"`);
   expect(detail).toMatch(cause);
+});
+
+test.each(NODE_PURPOSES)('%s', async (_, objects, chosen, check) => {
+  check(await reportOf(post(JSON.stringify({ objects: list(objects), options: chosen }), '?steps=none')));
 });

@@ -1,9 +1,9 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
+import { selects } from '../../../src/input/service-selectors.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { matchesAnyTerm, requiredTerms } from '../../../src/model/scheduling/node-selection.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
-import { selects } from '../../../src/planning/services.ts';
 import { balancerNeed } from '../../../src/planning/unprotected.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';

@@ -1,5 +1,6 @@
 import type { Plan } from '../plan.ts';
 import { byName } from '../replicas/placement.ts';
+import { retentions } from './retentions.ts';
 
 /** Nodes that can be removed once the plan is applied: those it empties, and those that stay empty. */
 export function nodesToRemove({
@@ -7,8 +8,8 @@ export function nodesToRemove({
   returnable,
   options,
 }: Pick<Plan, 'slots' | 'returnable' | 'options'>): string[] {
-  const kept = new Set(options.keep?.nodes);
-  // Stored plans from earlier versions list nodes as returnable that they fill.
+  const kept = retentions({ nodes: [] }, options);
+  // Stored plans from earlier versions list nodes as returnable that they fill or exclude.
   const filled = new Set(slots.flatMap(({ moves }) => moves.map(({ to }) => to)));
   const idle = returnable.map(({ node }) => node).filter((node) => !filled.has(node));
   return [...slots.flatMap(({ emptied }) => emptied), ...idle].filter((node) => !kept.has(node)).sort(byName);

@@ -1,8 +1,10 @@
+import { REMOVABLE } from '../../kubernetes/pins/annotations.ts';
 import { aboutReason, REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
 import { forbiddenRestarts, isReplicatedOnly, staysAsPrimary } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
+import { retentions } from '../../model/scheduling/retentions.ts';
 import { type Node, refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { allOf, PodRemedies, type Remedy } from '../../reasons/remedies.ts';
@@ -21,6 +23,18 @@ const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {
     remedy: 'run the pods under a Deployment or StatefulSet',
   },
   'local-data': { about: 'It holds a local volume.', remedy: 'move the local volumes to network storage' },
+  'ingress-nodes': {
+    about: 'It takes outside traffic on dedicated nodes.',
+    remedy: `annotate a spare node, or the DaemonSet, ${REMOVABLE}=true`,
+  },
+  'storage-nodes': {
+    about: 'It may keep the data of volumes on its nodes.',
+    remedy: `move the data off a node, and annotate that node ${REMOVABLE}=true`,
+  },
+  'autoscaler-node': {
+    about: 'It cannot add a node for its own pod.',
+    remedy: 'run a second replica on another node',
+  },
   'node-not-ready': { about: 'It is not Ready.', remedy: 'repair or delete the nodes' },
   'node-kept': { about: 'The node is protected.', remedy: 'remove the annotation that protects the node' },
   pinned: { about: 'The snapshot pins it.', remedy: 'set movable to true' },
@@ -54,6 +68,7 @@ interface Hold {
   readonly cause: string;
   readonly node: Node;
   readonly workload?: Workload;
+  readonly daemon?: string;
 }
 
 /** Every cause that keeps nodes, the most expensive first. Nodes that stay in any case are left out. */
@@ -82,7 +97,10 @@ export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
       return {
         cause,
         nodes: nodes.map(({ name }) => name).sort(byName),
-        workloads: workloads.map(workloadKey).sort(byName),
+        workloads: [
+          ...workloads.map(workloadKey),
+          ...new Set(holds.flatMap(({ daemon }) => daemon ?? [])),
+        ].sort(byName),
         monthlyCost: monthlyAmount(sumOfPrices(nodes)),
         alone: {
           nodes: alone.map(({ name }) => name).sort(byName),
@@ -109,18 +127,21 @@ function restartText(remedy: Remedy, { options }: Plan): string {
 
 function nodeHolds(snapshot: Snapshot): Hold[] {
   const occupied = occupiedNodes(snapshot);
-  return snapshot.nodes.flatMap((node) => {
-    const { name, removableReason, ready } = node;
-    if (removableReason === 'annotation') return { cause: 'node-kept', node };
-    if (removableReason === 'local-data') return { cause: 'local-data', node };
-    return ready === false && !removableReason && occupied.has(name) ? { cause: 'node-not-ready', node } : [];
+  const retained = retentions(snapshot);
+  return snapshot.nodes.flatMap((node): Hold | [] => {
+    const { name, ready } = node;
+    const { cause, daemon } = retained.get(name) ?? {};
+    if (cause && daemon) return { cause, node, daemon };
+    if (cause === 'annotation') return { cause: 'node-kept', node };
+    if (cause === 'local-data') return { cause, node };
+    return ready === false && !cause && occupied.has(name) ? { cause: 'node-not-ready', node } : [];
   });
 }
 
 function podHolds(snapshot: Snapshot, { options }: Plan): Hold[] {
   const { nodes, workloads, defaults } = snapshot;
   const mayNotRestart = forbiddenRestarts(snapshot, options);
-  const kept = new Set([...(options.keep?.nodes ?? []), ...options.exclude.nodes]);
+  const kept = retentions(snapshot, options);
   const removable = new Map(nodes.filter(({ name }) => !kept.has(name)).map((node) => [node.name, node]));
   const unsupported = new Set(defaults?.unsupported?.map(({ workload }) => refKey(workload)));
   return workloads.flatMap((workload) => {

@@ -13,6 +13,7 @@ import { type Node, type Snapshot, type Workload, workloadKey } from '../../mode
 import type { SimpleReason } from '../../reasons/simple.ts';
 import type { Solved } from '../solve-request.ts';
 import type { Report, ReportNode, ReportPod, Size, Utilization } from './format.ts';
+import { removerIn } from './removals.ts';
 import { monthlyAmount, sumOfPrices } from './wording.ts';
 
 /** @param devices those of the node that the amounts are on */
@@ -36,6 +37,7 @@ export function reportNodes(
   const snapshot = inForce(given, plan.options, targetNodes(plan));
   const existing = new Set(given.nodes.map(({ name }) => name));
   const removed = new Set(nodesToRemove(plan));
+  const removerOf = removerIn(given);
   const held = new Set(plan.room?.nodes.map(({ node }) => node));
   const byNode = podsByNode(snapshot, plan);
   if (given.alternatives?.whatIf) addPlaces(byNode, snapshot, plan);
@@ -67,6 +69,7 @@ export function reportNodes(
         ...(pricePerHour !== undefined && { pricePerHour: formatMoney(money(pricePerHour)) }),
         ...capacityOf(node),
         outcome,
+        ...(outcome === 'removed' && { removedBy: removerOf(node) }),
         ...(reason && { reason: reason.message, reasonCode: reason.kind }),
         pods,
       },

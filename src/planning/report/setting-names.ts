@@ -19,6 +19,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   },
   '--headroom': { page: 'the option headroom', agent: 'planning.headroom' },
   '--ignore-pending': { page: 'the option keepRoom: false', agent: 'planning.keepRoom: false' },
+  '--keep $': { page: '"Plan with this node kept" for $', agent: 'planning.keep: [$]' },
   '--keep': { page: '"Plan with this node kept"', agent: 'planning.keep' },
   '--keep-latency': { page: '"Keep calls as fast"', agent: 'planning.keepLatency: true' },
   '--latency-floor $': { page: 'a latency floor of $ µs', agent: 'planning.latencyFloorMicroseconds: $' },

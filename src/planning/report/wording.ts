@@ -388,3 +388,20 @@ export function requestChangeText({ namespace, name, requests, targets }: Reques
   ];
   return `${namespace}/${name}: ${parts.join(', ')}`;
 }
+
+const REMOVERS: Readonly<Record<string, string>> = {
+  karpenter: 'Karpenter removes',
+  'cluster-autoscaler': 'Cluster Autoscaler removes',
+  user: 'you remove',
+};
+
+/** Who removes which node. Empty if no autoscaler removes any. */
+export function removersText({ nodes }: Pick<Report, 'nodes'>, characters: number): string {
+  const byRemover = Map.groupBy(nodes, ({ removedBy }) => removedBy);
+  if (!byRemover.has('karpenter') && !byRemover.has('cluster-autoscaler')) return '';
+  const parts = Object.entries(REMOVERS).flatMap(([remover, text]) => {
+    const names = byRemover.get(remover)?.map(({ name }) => name);
+    return names ? `${text} ${someOf(names, characters)}` : [];
+  });
+  return parts.join('; ');
+}

@@ -1,5 +1,5 @@
 /** Which Services select a pod. */
-import { type JsonRecord, recordAt } from '../input/record.ts';
+import { type JsonRecord, recordAt } from './record.ts';
 
 function labelKey(object: unknown, label: readonly unknown[] | undefined): string {
   return JSON.stringify([recordAt(object, 'metadata')['namespace'] ?? 'default', label]);

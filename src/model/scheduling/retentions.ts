@@ -1,0 +1,51 @@
+import type { Node, Snapshot } from '../snapshot.ts';
+import { notedNodes } from '../warnings/node-notes.ts';
+
+type Reason = NonNullable<Node['removableReason']>;
+type Listed = { readonly nodes?: readonly string[] | undefined } | undefined;
+
+/** Why a node may not be removed, even when it is empty. */
+export interface Retention {
+  readonly cause: Reason | (typeof OF_DAEMONS)[number][0] | 'marked' | 'keep' | 'exclude';
+  readonly why: string;
+  /** The DaemonSet or autoscaler that needs the node. */
+  readonly daemon?: string;
+}
+
+const RETAINED: Readonly<Record<Reason | 'marked', string>> = {
+  'control-plane': 'it runs the control plane',
+  virtual: 'it is a virtual node',
+  annotation: 'it is marked against removal',
+  'local-data': 'it holds a local volume',
+  reserved: 'its capacity is paid for in any case',
+  starting: 'it is still starting',
+  'system-pool': 'its pool needs it',
+  'capacity-buffer': 'it holds room for future pods',
+  unmanaged: 'the autoscaler that removes emptied nodes does not manage it',
+  marked: 'it is marked as not removable',
+};
+
+const OF_DAEMONS = [
+  ['ingress-nodes', 'system-pool', 'takes outside traffic on it'],
+  ['storage-nodes', 'local-data', 'may keep the data of volumes on it'],
+  ['autoscaler-node', 'system-pool', 'runs only on it, and cannot add a node for itself'],
+] as const;
+
+/** The nodes that may not be removed, by name. Bills, reports and runs all ask this function. */
+export function retentions(
+  snapshot: Pick<Snapshot, 'nodes' | 'warnings'>,
+  { keep, exclude }: { readonly keep?: Listed; readonly exclude?: Listed } = {},
+): Map<string, Retention> {
+  // A later cause is more exact, and replaces an earlier one.
+  const found = new Map<string, Retention>();
+  for (const name of keep?.nodes ?? []) found.set(name, { cause: 'keep', why: 'the option keep lists it' });
+  for (const name of exclude?.nodes ?? [])
+    found.set(name, { cause: 'exclude', why: 'it is excluded from planning' });
+  for (const { name, removable, removableReason: cause = 'marked' } of snapshot.nodes)
+    if (removable === false) found.set(name, { cause, why: RETAINED[cause] });
+  for (const [cause, reason, does] of OF_DAEMONS)
+    for (const [daemon, names] of notedNodes(snapshot, cause))
+      for (const name of names.filter((each) => found.get(each)?.cause === reason))
+        found.set(name, { cause, daemon, why: `${daemon} ${does}` });
+  return found;
+}

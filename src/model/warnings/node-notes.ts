@@ -1,0 +1,35 @@
+/**
+ * What a report needs to know about sets of nodes. These facts are entries of `warnings`, the one open list that every
+ * release reads, with the nodes in `workloads`. They decide no plan, so the normal form and all views leave them out.
+ */
+import type { Snapshot } from '../snapshot.ts';
+
+const MEANING = {
+  'ingress-nodes': 'takes outside traffic on these nodes',
+  'storage-nodes': 'may keep the data of volumes on these nodes',
+  'daemon-nodes': 'runs only on these nodes',
+  'autoscaler-node': 'runs only on this node',
+  'full-groups': 'removes these nodes, but cannot add more',
+};
+export type NodeNoteCode = keyof typeof MEANING;
+type Warning = NonNullable<Snapshot['warnings']>[number];
+
+export function isNodeNote({ code }: Pick<Warning, 'code'>): boolean {
+  return Object.hasOwn(MEANING, code);
+}
+
+export function nodeNote(code: NodeNoteCode, subject: string, nodes: readonly string[]): Warning {
+  return { code, subject, workloads: nodes.toSorted(), message: `${subject} ${MEANING[code]}.` };
+}
+
+/** The nodes of each note with this code, by its subject. */
+export function notedNodes(
+  { warnings = [] }: Pick<Snapshot, 'warnings'>,
+  code: NodeNoteCode,
+): Map<string, string[]> {
+  return new Map(
+    warnings.flatMap((each) =>
+      each.code === code && each.workloads ? [[each.subject, each.workloads]] : [],
+    ),
+  );
+}
