@@ -71,27 +71,3 @@ export function busiestShare(
   for (const [place, count] of callees) most = Math.max(most, (received.get(place) ?? 0) / count);
   return most;
 }
-
-/**
- * The exact cost of a call with a local route, added up over the locations of its callers.
- * @param rate of one connection between two locations
- * @param costOf the cost for a sum of rates, each of which is for one of so many shares of the call
- */
-export function exactCost(
-  { routing, replicas }: Problem,
-  { from, to, route }: Pick<LocalLimit, 'from' | 'to' | 'route'>,
-  placed: readonly Counts[],
-  rate: (g: number, h: number) => bigint,
-  costOf: (rates: bigint, shares: bigint) => bigint,
-): bigint {
-  let cost = 0n;
-  for (const [g, callers] of placed[from]) {
-    let [rates, reached] = [0n, 0];
-    forEachShare(route, g, placed[to], routing?.zoneOfLocation, (h, callees) => {
-      rates += BigInt(callers * callees) * rate(g, h);
-      reached += callees;
-    });
-    cost += costOf(rates, BigInt(replicas[from] * reached));
-  }
-  return cost;
-}

@@ -68,7 +68,8 @@ export async function nextStep(
   before?: Run,
   units = STEP,
 ): Promise<Run> {
-  if (Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0)
+  const makesRoom = problem.room?.isGoal;
+  if (!makesRoom && Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0)
     return { ...byEndState(problem, nothingMayMove(problem)), work: 0 };
   const spent = before?.work ?? 0;
   const stepOn = async (searched: Problem, state: Uint8Array | undefined, most: number): Promise<Run> => {
@@ -86,7 +87,7 @@ export async function nextStep(
       ...(engineFailed !== undefined && { engineFailed }),
     };
   };
-  return strategy.breaksRules
+  return strategy.breaksRules || makesRoom
     ? stepOn(problem, before?.state, units)
     : limitedStep(problem, before, units, stepOn);
 }
@@ -111,7 +112,7 @@ export function isOver({ done, work }: Run, workLimit: number): boolean {
 /** @param isStopped whether the run ends here although it has work left */
 export function outcomeOf(
   { name, mode, breaksRules }: Strategy,
-  { best, missing, bounds, proved, binding, done, work, engineFailed }: Run,
+  { best, missing, room, bounds, proved, binding, done, work, engineFailed }: Run,
   isStopped = false,
 ): Ended {
   const stoppedBy = proved ? 'proof' : done ? 'strategy-end' : isStopped ? 'stopped' : 'work-limit';
@@ -119,6 +120,7 @@ export function outcomeOf(
     strategy: name,
     schedule: best,
     missing,
+    ...(room && { room }),
     mode,
     breaksRules,
     bounds,

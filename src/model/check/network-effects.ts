@@ -42,24 +42,31 @@ export function reachedBy(
   );
 }
 
+/** @param today the cluster before the plan, if `indexed` has pods that only the plan starts */
 export function networkEffects(
   snapshot: Snapshot,
   indexed: IndexedSnapshot,
   replay: Replay,
+  today = indexed,
 ): PlanNetwork | undefined {
   const { allCalls: calls = [], paths, network, workloads } = indexed;
   if (calls.length + paths.length === 0) return undefined;
-  const sides = bothPlacements(indexed, replay);
+  const sides = [startPlacement(today, (node) => network.of[node]), bothPlacements(indexed, replay)[1]];
+  const running = new Map(today.allCalls?.map((call) => [call.subject, call]));
   const hasStress = calls.some(({ stress }) => stress > 0n);
   const weights = calls.map(({ stress }) => (hasStress ? Number(stress) : 1));
-  const whole = weights.reduce((sum, weight) => sum + weight, 0);
+  // A call that does not run yet has no value before the plan.
   const means = (valueOf: (g: number, h: number) => number): number[][] =>
-    sides.map((placed) => calls.map((call) => meanOf(network, call, placed, valueOf)));
-  const overall = (values: number[][], round: (mean: number) => number): NumberChange => {
-    const [before, after] = values.map((each) =>
-      round(each.reduce((sum, value, i) => (weights[i] > 0 ? sum + weights[i] * value : sum), 0) / whole),
+    [calls.map(({ subject }) => running.get(subject)), calls].map((some, side) =>
+      some.map((call) => (call ? meanOf(network, call, sides[side], valueOf) : Number.NaN)),
     );
-    return { before, after };
+  const overall = (values: number[][], round: (mean: number) => number): NumberChange => {
+    const [before, after] = values.map((each) => {
+      const known = [...each.keys()].filter((i) => weights[i] > 0 && !Number.isNaN(each[i]));
+      const whole = known.reduce((sum, i) => sum + weights[i], 0);
+      return round(known.reduce((sum, i) => sum + weights[i] * each[i], 0) / whole);
+    });
+    return { before: Number.isNaN(before) ? after : before, after };
   };
   const across = (areas: readonly unknown[]): NumberChange =>
     overall(

@@ -13,17 +13,15 @@ import { latePlaces } from './late-places.ts';
 import { replay } from './replay.ts';
 import { spareNodes } from './reserve-scenarios.ts';
 import { type Binding, SimulatedScheduler } from './simulated-scheduler.ts';
+import type { StartedCosts } from './started-calls.ts';
 import { hostedInTheEnd } from './unmet.ts';
 import { NOWHERE, withPending } from './would-fit.ts';
 
-/** The objective of `makeRoom`: pods without a place, what new nodes add to the bill if there can be any, and moves. */
-export function roomLevels({
-  deployment: indexed,
-  options,
-  plan,
-  replay: replayed,
-  room: given,
-}: CheckContext): Pick<Level, 'name' | 'value'>[] {
+/** The objective of `makeRoom`: pods without a place, what new nodes and calls add to the cost, and moves. */
+export function roomLevels(
+  { deployment: indexed, options, plan, replay: replayed, room: given }: CheckContext,
+  calls?: StartedCosts['added'],
+): Pick<Level, 'name' | 'value'>[] {
   const places = plan.room?.places ?? [];
   const wanted = (given?.demand ?? []).reduce((sum, { pods }) => sum + pods, 0);
   const moves = replayed.reduce((sum, { stated }) => sum + stated.length, 0);
@@ -37,13 +35,17 @@ export function roomLevels({
     : nodeChargesToday(indexed, options, new Set(added.map(({ name }) => name))) -
       nodeChargesToday(indexed, options);
   const { objective } = options;
+  const [traffic, delay] = [calls?.traffic, calls?.communication].map((rise = 0n) => (rise > 0n ? rise : 0n));
+  const isWeighted = objective.kind === 'weighted';
+  const ofCalls = traffic + (isWeighted ? delay : 0n);
   const cost: Pick<Level, 'name' | 'value'> =
     objective.kind === 'weighted'
-      ? { name: 'weighted', value: formatMoney(price + money(objective.alpha) * BigInt(moves)) }
-      : { name: 'price', value: formatMoney(price) };
+      ? { name: 'weighted', value: formatMoney(price + ofCalls + money(objective.alpha) * BigInt(moves)) }
+      : { name: 'price', value: formatMoney(price + ofCalls) };
   return [
     { name: 'unmet', value: String(Math.max(0, wanted - places.length)) },
-    ...(unbilled.size > 0 ? [cost] : []),
+    ...(unbilled.size > 0 || ofCalls > 0n ? [cost] : []),
+    ...(delay > 0n && !isWeighted ? [{ name: 'communication' as const, value: formatMoney(delay) }] : []),
     { name: 'moves', value: String(moves) },
   ];
 }

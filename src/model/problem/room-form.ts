@@ -1,5 +1,6 @@
 import type { LocalRoute } from '../network/routes.ts';
 import type { PodFilter, Tally } from './reserve-form.ts';
+import type { Traffic } from './traffic.ts';
 
 /**
  * The rules that strategies may ignore, because their plans are judged by their end states: places for pending pods,
@@ -35,6 +36,18 @@ export interface Room {
   readonly groupDevice: Int32Array;
   readonly gpuHeadroom?: GpuHeadroom;
   readonly latency?: RoomLatency;
+  /** With `makeRoom`. */
+  readonly network?: RoomNetwork;
+}
+
+/** The calls between workloads that run or are pending. Each end is a `PendingPods.workload`, or a running workload. */
+export interface RoomNetwork {
+  /** The stress may be 0. A route is the one to a callee with several replicas. */
+  readonly calls: readonly Traffic[];
+  readonly callsOf: ReadonlyMap<number, readonly Traffic[]>;
+  readonly zoneOfLocation: Int32Array;
+  /** Of a byte in flight, in 10⁻¹² of the currency per hour. */
+  readonly communicationPrice: bigint;
 }
 
 /** The stated latency limits that involve a pending pod. */
@@ -71,6 +84,12 @@ export interface PendingPods {
   /** namespace/name */
   readonly name: string;
   readonly template: number;
+  /** The template of its running replicas, or its own if none runs. */
+  readonly workload: number;
+  /** The resource of the GPUs or devices that it requests, or −1. */
+  readonly gpu: number;
+  /** Whether `makeRoom` spreads its replicas over nodes. */
+  readonly spreads: boolean;
   readonly count: number;
   /** That of a gang is its highest. Surge pods come after all others. */
   readonly priority: number;

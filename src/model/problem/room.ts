@@ -13,6 +13,7 @@ import { allowedNodes, capacityOf, filtersOf } from './reserve.ts';
 import { allocatableUnits, resourcesOf } from './resources.ts';
 import type { NodeDevices, PendingPods, Room } from './room-form.ts';
 import { roomLatency } from './room-latency.ts';
+import { roomNetwork } from './room-network.ts';
 
 /** @param nodes sorted by name @returns nothing if the request has no such rules */
 export function roomOf(
@@ -47,18 +48,27 @@ export function roomOf(
   );
   const allowedFor = allowedNodes(nodes, takingPods(nodes, options));
   const [gangs, sharesVolume] = [Map.groupBy(demands, ({ gang }) => gang), volumeSharing(snapshot)];
+  const indices = new Map(templates.map(({ key }, template) => [key, template] as const).reverse());
+  const shared = new Set(nodes.flatMap(({ devices }) => Object.keys(devices?.capacity ?? {})));
   const pending = demands.map((one, i): PendingPods => {
     const peers = one.gang === undefined ? [one] : (gangs.get(one.gang) ?? []);
     const priority = peers.reduce((most, { workload }) => Math.max(most, workload.priority ?? 0), -Infinity);
+    const template = running.length + i;
+    const gpu = resourceNames.findIndex(
+      (name, k) => demand[template * resources + k] > 0 && (isGpu(name) || shared.has(name)),
+    );
     return {
       name: one.key,
-      template: running.length + i,
+      template,
+      workload: indices.get(one.key) as number,
+      gpu,
+      spreads: options.keepSpread === true && gpu < 0 && !one.isSurge,
       count: one.pods,
       priority: one.isSurge ? Number.MIN_SAFE_INTEGER : priority,
       gang: one.gang,
       isSurge: one.isSurge,
       allowed: sharesVolume(one) ? new Uint8Array(nodes.length) : allowedFor(one.workload, undefined),
-      filters: filters[running.length + i],
+      filters: filters[template],
     };
   });
   const { gpuHeadroom } = options;
@@ -99,6 +109,7 @@ export function roomOf(
       running.map(({ key }) => key),
       pending,
     ),
+    ...(options.makeRoom && { network: roomNetwork(snapshot, indices, options) }),
     groupDevice: Int32Array.from(variants, (variant) => variant?.device ?? -1),
   };
   return { room };

@@ -2,9 +2,8 @@
 
 import { applyPlan } from '../apply-plan.ts';
 import type { PlanClaim } from '../plan.ts';
-import { replicasOf } from '../replicas/replicas.ts';
+import { withPlacedPods } from '../replicas/with-places.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
-import { workloadKey } from '../snapshot.ts';
 import type { Subject } from './trials.ts';
 
 /** @returns undefined if the plan places no pending replica, or does not fit the snapshot */
@@ -12,22 +11,9 @@ export function withStartedPods(
   given: Snapshot,
   plan: Pick<PlanClaim, 'slots' | 'room'>,
 ): { snapshot: Snapshot; subjects: Subject[] } | undefined {
-  const nodes = new Set(given.nodes.map(({ name }) => name));
-  const places = Map.groupBy(
-    plan.room?.places.filter(({ surge, node }) => !surge && nodes.has(node)) ?? [],
-    ({ workload }) => workload,
-  );
-  const subjects: Subject[] = [];
-  const started = (workload: Workload): Workload => {
-    const key = workloadKey(workload);
-    const added = places.get(key)?.map(({ node }, i) => ({ name: `${workload.name}-pending-${i}`, node }));
-    if (!added) return workload;
-    subjects.push(...added.map(({ name, node }) => ({ workload: key, replica: name, from: node, to: node })));
-    const running = replicasOf(workload).map(({ name, node, variant }) => ({ name, node, ...variant }));
-    return { ...workload, replicas: [...running, ...added] };
-  };
-  const workloads = places.size > 0 ? workloadsAfter(given, plan).map(started) : [];
-  return subjects.length > 0 ? { snapshot: { ...given, workloads }, subjects } : undefined;
+  const { snapshot, started } = withPlacedPods({ ...given, workloads: workloadsAfter(given, plan) }, plan);
+  const subjects = started.map(({ node, ...pod }) => ({ ...pod, from: node, to: node }));
+  return subjects.length > 0 ? { snapshot, subjects } : undefined;
 }
 
 function workloadsAfter(snapshot: Snapshot, plan: Pick<PlanClaim, 'slots'>): Workload[] {

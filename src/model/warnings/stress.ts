@@ -14,26 +14,28 @@ export const BY_TRAFFIC: ReadonlySet<string> = new Set([
 ]);
 
 /** Calls with replicas on both sides. */
-function runningCalls({ calls = [], workloads }: Snapshot): Call[] {
-  const running = new Set(workloads.filter((one) => countReplicas(one) > 0).map(workloadKey));
+function runningCalls({ calls = [], workloads }: Snapshot, countsPending = false): Call[] {
+  const running = new Set(
+    workloads.filter((one) => countReplicas(one) > 0 || (countsPending && one.pending)).map(workloadKey),
+  );
   return calls.filter(({ from, to }) => running.has(refKey(from)) && running.has(refKey(to)));
 }
 
-export function hasTraffic(snapshot: Snapshot): boolean {
-  return runningCalls(snapshot).some(({ stress = 0 }) => resourceUnits('stress', stress) > 0n);
+export function hasTraffic(snapshot: Snapshot, countsPending = false): boolean {
+  return runningCalls(snapshot, countsPending).some(({ stress = 0 }) => resourceUnits('stress', stress) > 0n);
 }
 
 /** Warns of options that have no effect because no call has traffic. */
 export function stressWarnings(
   given: Snapshot,
-  { strategy, communicationPrice, ignorePriorityBelow }: ResolvedOptions,
+  { strategy, communicationPrice, ignorePriorityBelow, makeRoom }: ResolvedOptions,
 ): Warning[] {
   const snapshot = withoutPlaceholders(given, ignorePriorityBelow);
   const isLimited = () =>
     runningCalls(snapshot).some(({ maxLatencyMicroseconds }) => maxLatencyMicroseconds !== undefined);
   // This strategy also acts on calls that have a latency limit but no traffic.
   const isIdle = BY_TRAFFIC.has(strategy) && !(strategy === 'latency-aware' && isLimited());
-  if ((!isIdle && communicationPrice === undefined) || hasTraffic(snapshot)) return [];
+  if ((!isIdle && communicationPrice === undefined) || hasTraffic(snapshot, makeRoom)) return [];
   const why = 'No call between running workloads has any stress, so';
   return [
     ...(communicationPrice === undefined

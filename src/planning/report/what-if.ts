@@ -69,9 +69,10 @@ export function whatIfHeadline(room: Room, means: string): string {
   const { verdict, pods, podsLeft, dependsOnOrder, uncounted = [] } = room;
   const refused = refusedPods(room);
   const all = counted(pods + podsLeft, 'pods');
+  const isDearer = Number(room.monthlyChange) > 0;
   const text = {
-    fits: `It fits as it is${dependsOnOrder ? ", but that depends on the scheduler's order" : ''}: the bill does not change`,
-    'after-moves': `It fits after ${means}: the bill does not change`,
+    fits: `It fits as it is${dependsOnOrder ? ", but that depends on the scheduler's order" : ''}: ${isDearer ? means : 'the bill does not change'}`,
+    'after-moves': `It fits after ${means}${isDearer ? '' : ': the bill does not change'}`,
     'with-nodes': `It fits with ${means}`,
     'does-not-fit': `It does not fit: ${refused > 0 ? `the cluster would refuse ${refused}` : `no room for ${podsLeft}`} of ${all}`,
   }[verdict];

@@ -2,15 +2,12 @@
 
 import type { Bill } from '../../model/bill/format.ts';
 import { type Charges, formatBill, totalOf } from '../../model/bill/statement.ts';
-import { hourlyCharge } from '../../model/bill/tariff.ts';
-import { isNearer } from '../../model/problem/traffic-charges.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Node, Snapshot } from '../../model/snapshot.ts';
+import { chargeOf, placedCalls } from '../bill/call-costs.ts';
 import { NodeBill } from '../bill/node-bill.ts';
-import { nearestOf } from '../bill/traffic-costs.ts';
 import { placedBy } from '../communication.ts';
 import { applyRows, initialProgress } from '../progress.ts';
-import { exactCost } from '../routing.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { moneyUnits } from './money.ts';
 
@@ -55,24 +52,9 @@ export function planBill(
 }
 
 function trafficAfter(problem: Problem, schedule: Schedule): bigint | undefined {
-  const { tariff, traffic, replicas } = problem;
-  if (!tariff) return undefined;
-  const placed = placedBy(problem, schedule);
-  const prefers = (g: number, h: number, other: number): boolean => isNearer(problem, g, h, other);
-  let total = 0n;
-  for (const { from, to, stress, isRouted, route } of traffic) {
-    if (route) {
-      total += exactCost(problem, { from, to, route }, placed, tariff, (prices, shares) =>
-        hourlyCharge(BigInt(stress), prices, shares),
-      );
-      continue;
-    }
-    let prices = 0n;
-    for (const [g, callers] of placed[from]) {
-      if (isRouted) prices += BigInt(callers) * tariff(g, nearestOf(prefers, g, placed[to].keys()));
-      else for (const [h, callees] of placed[to]) prices += BigInt(callers * callees) * tariff(g, h);
-    }
-    total += hourlyCharge(BigInt(stress), prices, BigInt(replicas[from] * (isRouted ? 1 : replicas[to])));
-  }
-  return total;
+  if (!problem.tariff) return undefined;
+  return placedCalls(problem, placedBy(problem, schedule)).reduce(
+    (sum, call) => sum + chargeOf(problem, call),
+    0n,
+  );
 }

@@ -1,10 +1,11 @@
 /** The figures of a plan about calls: the latency limits that they keep, and their communication cost. */
 
-import { type Communication, costOfCall, formatCommunication } from '../../model/network/communication.ts';
+import { type Communication, formatCommunication } from '../../model/network/communication.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { bytesInFlight, placedCalls } from '../bill/call-costs.ts';
 import { placedBy } from '../communication.ts';
-import { type Counts, exactCost, latenessOf } from '../routing.ts';
+import { type Counts, latenessOf } from '../routing.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 
 /** The number of calls with a latency limit, and how many of them keep it before and after the schedule. */
@@ -82,29 +83,9 @@ export function communicationOf(problem: Problem, schedule: Schedule): Communica
 }
 
 /** Σ bytes per second × round-trip time, in 10⁻⁶ bytes. */
-function costAfter(problem: Problem, schedule: Schedule): bigint {
-  const placed = placedBy(problem, schedule);
-  const { replicas, roundTrip, longestRoundTrip } = problem;
-  let cost = 0n;
-  const timeOf = (g: number, h: number): number => (roundTrip(g, h) < 0 ? longestRoundTrip : roundTrip(g, h));
-  for (const { from, to, stress, route } of problem.traffic) {
-    if (route) {
-      cost += exactCost(
-        problem,
-        { from, to, route },
-        placed,
-        (g, h) => BigInt(timeOf(g, h)),
-        (times, shares) => costOfCall(BigInt(stress), shares, times),
-      );
-      continue;
-    }
-    let sum = 0n;
-    for (const [h, callees] of placed[to]) {
-      let each = 0;
-      for (const [g, callers] of placed[from]) each += callers * timeOf(g, h);
-      sum += BigInt(each) * BigInt(callees);
-    }
-    cost += costOfCall(BigInt(stress), BigInt(replicas[from]) * BigInt(replicas[to]), sum);
-  }
-  return cost;
+export function costAfter(problem: Problem, schedule: Schedule): bigint {
+  return placedCalls(problem, placedBy(problem, schedule)).reduce(
+    (sum, call) => sum + bytesInFlight(problem, call),
+    0n,
+  );
 }

@@ -1,4 +1,4 @@
-/** The warnings about pending pods that a plan leaves waiting. */
+/** The warnings about pending pods that a plan leaves waiting, or places on one node. */
 
 import type { ResolvedOptions } from '../../model/options.ts';
 import type { Warning } from '../../model/plan.ts';
@@ -23,6 +23,16 @@ export function lateWarnings(late: Placed['late'] = new Map()): Warning[] {
       return { code: 'missed-latency', cause: 'pending-latency', subject, workloads, message };
     },
   );
+}
+
+export function soleNodeWarnings(layout: Placed['layout']): Warning[] {
+  const gathered = layout?.places.filter(
+    ({ pod }) => !pod.isSurge && layout.spread.soleNode(pod) !== undefined,
+  );
+  if (!gathered?.length) return [];
+  const workloads = [...new Set(gathered.map(({ pod }) => pod.name))].sort();
+  const message = `All replicas of ${named(workloads)} share one node, because the search found no second node at the same cost. To require one, add a pod anti-affinity or a topology spread constraint.`;
+  return [{ code: 'conversion', cause: 'one-node', subject: 'makeRoom', workloads, message }];
 }
 
 /** For a plan without `keepRoom`. @param staying the empty nodes that stay */

@@ -1,13 +1,20 @@
 /** The places of pending pods in the plan's format, and why the other pods have none. */
+
+import type { BeforeAndAfter } from '../../model/bill/format.ts';
+import type { Charges } from '../../model/bill/statement.ts';
+import { formatMoney, minBigint } from '../../model/decimal.ts';
+import { formatCommunication } from '../../model/network/communication.ts';
 import type { ResolvedOptions } from '../../model/options.ts';
 import type { PlanRoom, Unplaced } from '../../model/plan/room.ts';
-import type { Level } from '../../model/plan.ts';
+import type { Level, Plan } from '../../model/plan.ts';
 import type { PendingPods } from '../../model/problem/room-form.ts';
 import { readableUnits } from '../../model/quantity.ts';
 import { gapOf } from '../../model/score.ts';
-import { evaluate } from '../levels.ts';
 import type { Placed } from '../room/complete.ts';
-import { moneyText } from './money.ts';
+import { addedCosts } from '../room/ranking.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { costAfter } from './calls.ts';
+import { moneyText, moneyUnits } from './money.ts';
 
 export function planRoom(placed: Placed): PlanRoom {
   const { places, held } = placed.end;
@@ -86,26 +93,66 @@ function reasonOf(
 
 /** The levels of `makeRoom`. Undefined without it. */
 export function roomLevels(placed: Placed | undefined, { objective }: ResolvedOptions): Level[] | undefined {
-  if (!placed?.proof) return undefined;
-  const { end, bounds, proof } = placed;
-  const { problem, room } = bounds.start;
-  const { moves } = evaluate(problem, end.schedule);
+  if (!placed?.proof || !placed.layout) return undefined;
+  const { layout, proof } = placed;
+  const { problem, room, state, places } = layout;
   const level = (
     name: Level['name'],
-    value: number,
-    bound: number,
-    text: (amount: number) => string = String,
-  ) => ({
-    ...{ name, value: text(value), bound: text(bound) },
-    gap: gapOf(BigInt(value), BigInt(bound)),
-  });
-  const cost = proof.price + problem.alpha * moves;
+    value: bigint,
+    least: bigint,
+    text: (amount: bigint) => string = String,
+  ): Level => {
+    const bound = proof.isExhaustive ? value : minBigint(value, least);
+    return { name, value: text(value), bound: text(bound), gap: gapOf(value, bound) };
+  };
+  const { cost, calls, communication } = addedCosts(layout);
   const costName = objective.kind === 'weighted' ? 'weighted' : 'price';
+  const wanted = room.pending.reduce((sum, { count }) => sum + count, 0);
   return [
-    level('unmet', room.pending.reduce((sum, { count }) => sum + count, 0) - end.places.length, proof.unmet),
-    ...(room.unbilled.includes(1)
-      ? [level(costName, cost, proof.cost, (amount) => moneyText(problem, amount))]
+    level('unmet', BigInt(wanted - places.length), BigInt(proof.unmet)),
+    ...(room.unbilled.includes(1) || calls > 0n
+      ? [level(costName, cost, moneyUnits(problem, proof.cost), formatMoney)]
       : []),
-    level('moves', moves, proof.moves),
+    ...(communication > 0n ? [level('communication', communication, 0n, formatMoney)] : []),
+    level('moves', BigInt(state.moves), BigInt(proof.moves)),
   ];
+}
+
+export interface StartedCalls {
+  readonly charges: { before: Charges; after: Charges };
+  readonly communication?: Plan['communication'];
+  readonly terms?: Pick<Plan['objective'], 'traffic' | 'communication'>;
+}
+
+/** The figures about calls once the pods of `makeRoom` run. Only pods with traffic change them. */
+export function startedCalls(
+  placed: Placed | undefined,
+  running: StartedCalls['charges'],
+  options: ResolvedOptions,
+): StartedCalls {
+  if (!placed?.layout) return { charges: running };
+  const { problem, calls, places } = placed.layout;
+  if (!places.some(({ pod }) => !pod.isSurge && calls.hasTraffic(pod.workload))) return { charges: running };
+  const today = running.before.traffic;
+  const { charges, bytes } = calls.total;
+  const before = costAfter(problem, EMPTY_SCHEDULE);
+  const isTimed = problem.longestRoundTrip > 0;
+  const change = (from: bigint, by: bigint): BeforeAndAfter => ({
+    before: formatMoney(from),
+    after: formatMoney(from + by),
+  });
+  return {
+    charges: {
+      ...running,
+      after: { ...running.after, traffic: today === undefined ? undefined : today + charges },
+    },
+    communication: isTimed ? formatCommunication(before, before + bytes) : undefined,
+    terms: {
+      ...(isTimed &&
+        options.communicationPrice !== undefined && {
+          communication: change(calls.priceOf(before), calls.priceOf(bytes)),
+        }),
+      ...(today !== undefined && { traffic: change(today, charges) }),
+    },
+  };
 }

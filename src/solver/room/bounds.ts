@@ -177,6 +177,7 @@ export class RoomBounds {
         amount += evicted[count] ?? 0;
         if (count < first || gain <= last) continue;
         last = gain;
+        this.start.evaluations += enough >> 3;
         for (let moves = count; moves < enough; moves++)
           next[moves] = Math.max(next[moves], gained[moves - count] + gain);
       }

@@ -6,33 +6,24 @@ import type { PendingPods } from '../../model/problem/room-form.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toProblem } from '../../model/to-problem.ts';
+import { decode } from '../codec.ts';
 import { type EndState, endStateOf, endStateWith } from '../end-state.ts';
 import { isProved, levelsOf, trivialBounds } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
-import type { Outcome, Strategy } from '../strategy.ts';
-import { RoomBounds } from './bounds.ts';
+import type { Outcome } from '../strategy.ts';
+import type { RoomBounds } from './bounds.ts';
 import { fitNodes, fitsNodes } from './fit-nodes.ts';
 import { keepsRoom, waitingIn } from './keep-room.ts';
-import { hasRoom } from './layout.ts';
-import { makeRoom, type RoomProof } from './make-room.ts';
+import { hasRoom, Layout } from './layout.ts';
+import { proverOf } from './make-room.ts';
+import { NO_PROOF, type RoomProof } from './proof.ts';
+import { RoomSearch } from './search.ts';
+import { type SearchState, startState } from './search-state.ts';
 import { bestSmallPlan, proveSmallPlan } from './small-plans.ts';
 import { heldByLatency } from './waiting-pods.ts';
 
 /** New nodes that `makeRoom` lists, unless there are more pools. */
 const MOST_NEW_NODES = 3000;
-
-/** With `makeRoom`, the whole search is in `withPlaces`, because its result is more than a schedule. */
-export const noSearch: Strategy = {
-  name: 'auto',
-  summary: 'Leaves every replica where it is.',
-  keepsReserve: true,
-  start: () => new Uint8Array(0),
-  step: async (problem, state) => ({
-    ...{ state, best: EMPTY_SCHEDULE, bounds: trivialBounds(problem) },
-    ...{ done: true, proved: false, binding: [], work: 0 },
-  }),
-};
 
 /** The problem of `makeRoom`. Of each pool it lists a node per pending pod, and one for evicted replicas. */
 export function roomProblem(snapshot: Snapshot, options: ResolvedOptions): Problem {
@@ -88,6 +79,7 @@ export interface Placed {
   readonly late?: ReadonlyMap<PendingPods, string>;
   /** With `makeRoom`. */
   readonly proof?: RoomProof;
+  readonly layout?: Layout;
 }
 
 /** @param maySearch false gives no pod a place, for the empty plan that replaces a rejected one */
@@ -98,11 +90,13 @@ export function withPlaces(
   maySearch = true,
 ): Outcome & { placed?: Placed } {
   if (!hasRoom(problem) || !(options.makeRoom || options.keepRoom) || outcome.breaksRules) return outcome;
-  const bounds = options.makeRoom ? new RoomBounds(problem) : waitingIn(problem).bounds;
+  const bounds = options.makeRoom ? proverOf(problem).bounds : waitingIn(problem).bounds;
   if (!maySearch) {
-    const proof = { unmet: 0, cost: 0, moves: 0, price: 0, isExhaustive: false };
     const end = endStateWith(problem, outcome.schedule, []);
-    return { ...outcome, placed: { bounds, end, ...(options.makeRoom && { proof }) } };
+    return {
+      ...outcome,
+      placed: { bounds, end, ...(options.makeRoom && { proof: NO_PROOF, layout: new Layout(problem) }) },
+    };
   }
   if (!options.makeRoom) {
     const end = endStateOf(problem, outcome.schedule);
@@ -124,21 +118,22 @@ export function withPlaces(
     const found = judged(problem, { ...outcome, bounds: proof, work: outcome.work + work });
     return { ...found, binding: [...found.binding, ...(found.proved ? [] : ['keepRoom'])], placed };
   }
-  const { layout, proof, isSpent } = makeRoom(bounds, options.workLimit);
+  const state = outcome.room ? decode<SearchState>(outcome.room) : startState();
+  const { layout, proof } = new RoomSearch(proverOf(problem), state).answer();
+  const stoppedBy = state.stage ? outcome.stoppedBy : 'strategy-end';
   const end = endStateWith(problem, layout.state.schedule(), layout.places);
   const { maxMoves, maxSlots, movableReplicas } = problem;
   const limits = {
     maxMoves: maxMoves < movableReplicas,
     maxSlots: maxSlots < movableReplicas,
     gpuHeadroom: options.gpuHeadroom !== undefined,
-    workLimit: isSpent,
+    workLimit: stoppedBy === 'work-limit',
   };
   return {
     ...outcome,
     schedule: end.schedule,
-    stoppedBy: isSpent ? 'work-limit' : 'strategy-end',
+    stoppedBy,
     binding: Object.entries(limits).flatMap(([option, binds]) => (binds ? option : [])),
-    work: layout.work,
-    placed: { end, bounds, proof, late: heldByLatency(bounds, end) },
+    placed: { end, bounds, proof, layout, late: heldByLatency(bounds, end) },
   };
 }

@@ -1,16 +1,19 @@
 /**
- * Ruin and recreate for the places of pods with latency limits. A pod that is placed by itself can leave its peers
+ * Ruin and recreate for the places of pods with calls. A pod that is placed by itself can leave its peers
  * no node nearby, so each round takes some peers out together and places them around one location.
  */
 import type { PendingPods } from '../../model/problem/room-form.ts';
 import { Rng } from '../rng.ts';
 import { type Gang, placeGangs } from './gangs.ts';
 import type { Layout, Place } from './layout.ts';
+import { byLevels, isLess } from './ranking.ts';
 
 export interface Regrouping {
   readonly gangs: readonly Gang[];
   /** What a pod on the node would add to the bill. */
   priceOf(node: number): number;
+  /** What else speaks against each node for a pod: money, and then ties. */
+  levelsOf?(pod: PendingPods): (node: number) => number[];
   /** The layout's value, to minimize level by level. */
   value(): number[];
   /** The search ends after this many rounds without a gain, or after this many work units. */
@@ -18,19 +21,31 @@ export interface Regrouping {
   readonly work: number;
 }
 
-export function isLess(a: readonly number[], b: readonly number[]): boolean {
-  const at = a.findIndex((value, level) => value !== b[level]);
-  return at >= 0 && a[at] < b[at];
+/** Where a search goes on after it ran out of work. */
+export interface RegroupState {
+  readonly random: number;
+  /** The rounds since the last gain. */
+  readonly idle: number;
 }
 
-/** Adds the best places that it finds to a layout that has none. They are no worse than `start`. */
-export function regroup(layout: Layout, start: readonly Place[], search: Regrouping): void {
-  const [mark, limit, random] = [layout.changes.length, layout.work + search.work, new Rng(0x85ebca6b)];
+/**
+ * Adds the best places that it finds to a layout that has none. They are no worse than `start`.
+ * @returns undefined once its patience has ended
+ */
+export function regroup(
+  layout: Layout,
+  start: readonly Place[],
+  search: Regrouping,
+  before: RegroupState = { random: 0x85ebca6b, idle: 0 },
+): RegroupState | undefined {
+  const [mark, limit, random] = [layout.changes.length, layout.work + search.work, new Rng(before.random)];
+  let { idle } = before;
   const pods = [...new Set(search.gangs.flat())];
-  const peers = peersOf(layout, pods);
+  if (pods.length === 0) return undefined;
+  const peers = peersOf(layout, pods, search.levelsOf !== undefined);
   for (const place of start) layout.apply(place);
   let best = { places: start, value: search.value() };
-  for (let idle = 0; idle < search.patience && layout.work < limit && pods.length > 0; idle++) {
+  for (; idle < search.patience && layout.work < limit; idle++) {
     layout.rollBack(mark);
     const ruined = ruin(pods, best.places, peers, random);
     const isWhole = random.below(4) > 0;
@@ -42,17 +57,21 @@ export function regroup(layout: Layout, start: readonly Place[], search: Regroup
   }
   layout.rollBack(mark);
   for (const place of best.places) layout.apply(place);
+  return idle < search.patience ? { random: random.state, idle } : undefined;
 }
 
 type Peers = ReadonlyMap<PendingPods, readonly PendingPods[]>;
 
-function peersOf({ latency }: Layout, pods: readonly PendingPods[]): Peers {
+function peersOf({ latency, calls }: Layout, pods: readonly PendingPods[], byCalls: boolean): Peers {
   const byTemplate = new Map(pods.map((pod) => [pod.template, pod]));
   const peers = (pod: PendingPods): PendingPods[] =>
     latency
       .of(pod.template)
       .flatMap(({ steps }) => steps.flatMap(({ pending }) => byTemplate.get(pending) ?? []));
-  return new Map(pods.map((pod) => [pod, peers(pod)]));
+  const byWorkload = new Map(pods.filter(({ isSurge }) => !isSurge).map((pod) => [pod.workload, pod]));
+  const partners = ({ workload }: PendingPods): PendingPods[] =>
+    calls.of(workload).flatMap(({ from, to }) => byWorkload.get(from === workload ? to : from) ?? []);
+  return new Map(pods.map((pod) => [pod, [...peers(pod), ...(byCalls ? partners(pod) : [])]]));
 }
 
 /** A workload with some or all of its peers, the closest first, and then the workloads of a few nodes. */
@@ -77,9 +96,10 @@ function recreate(
   layout: Layout,
   kept: readonly Place[],
   ruined: readonly PendingPods[],
-  { gangs, priceOf }: Regrouping,
+  search: Regrouping,
   random: Rng,
 ): void {
+  const { gangs } = search;
   const mark = layout.changes.length;
   for (const { pod, node } of kept) layout.place(pod, node);
   const placed = Map.groupBy(layout.places, ({ pod }) => pod);
@@ -92,7 +112,7 @@ function recreate(
   placeGangs(
     layout,
     ordered.sort(([a], [b]) => inTurn(a, b)),
-    placer(layout, ruined[0], priceOf, random),
+    placer(layout, ruined[0], search, random),
   );
   const counts = Map.groupBy(layout.places, ({ pod }) => pod.gang);
   const isSplit = (gang: Gang): boolean =>
@@ -100,11 +120,11 @@ function recreate(
   if (gangs.some(isSplit)) layout.rollBack(mark);
 }
 
-/** Prefers paid nodes, then cheap ones. In most rounds, pods with limits first prefer nodes near one that `first` may use. */
+/** Prefers paid nodes, then cheap ones. In most rounds, pods with calls first prefer nodes near one that `first` may use. */
 function placer(
   layout: Layout,
   first: PendingPods,
-  priceOf: Regrouping['priceOf'],
+  { priceOf, levelsOf }: Regrouping,
   random: Rng,
 ): (pod: PendingPods) => boolean {
   const { problem, latency } = layout;
@@ -120,15 +140,21 @@ function placer(
   const spread = [1, 50, 800][random.below(3)];
   const noise = nodes.map(() => 100 + random.below(spread));
   return (pod) => {
-    const pull = Math.sign(latency.of(pod.template).length);
+    const pull = levelsOf ? 1 : Math.sign(latency.of(pod.template).length);
+    const levelsOn = levelsOf?.(pod);
     const candidates = nodes
       .filter(
         (node) => pod.allowed[node] && layout.hasCapacity(pod.template, node) && !layout.isSurplus(node),
       )
-      .map((node) => ({ node, far: pull * distance[node], price: (priceOf(node) + 1e-6) * noise[node] }));
+      .map((node) => {
+        const far = pull * distance[node];
+        if (!levelsOn) return { node, levels: [far, (priceOf(node) + 1e-6) * noise[node]] };
+        const [money, ...ties] = levelsOn(node);
+        return { node, levels: [far, (priceOf(node) * noise[node]) / 100 + money, ...ties, noise[node]] };
+      });
     layout.evaluations += 10 * candidates.length;
     return candidates
-      .sort((a, b) => a.far - b.far || a.price - b.price)
+      .sort((a, b) => byLevels(a.levels, b.levels))
       .some(({ node }) => layout.place(pod, node));
   };
 }

@@ -1,0 +1,73 @@
+/** The calls of a plan with `makeRoom`, once its pending replicas run at their places. */
+import type { BeforeAndAfter } from '../bill/format.ts';
+import { formatMoney, money } from '../decimal.ts';
+import { BYTE_DECIMALS, formatCommunication } from '../network/communication.ts';
+import type { ResolvedOptions } from '../options.ts';
+import type { Plan, PlanClaim } from '../plan.ts';
+import { withPlacedPods } from '../replicas/with-places.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { trafficCharges } from './bill.ts';
+import { bytesBeforeAndAfter } from './communication.ts';
+import { type IndexedSnapshot, indexSnapshot } from './indexed-snapshot.ts';
+import { placedInTheEnd } from './outcome.ts';
+import { type Replay, replay } from './replay.ts';
+
+/** A cluster in which the placed pods run from the start, and the plan's moves in it. */
+export interface Started {
+  readonly deployment: IndexedSnapshot;
+  readonly replay: Replay;
+  /** Whether a placed pod has a call with stress. */
+  readonly hasTraffic: boolean;
+}
+
+/** Undefined without `makeRoom`, and without calls or paths. */
+export function startedBy(
+  given: Snapshot,
+  { makeRoom }: ResolvedOptions,
+  plan: Pick<PlanClaim, 'slots' | 'room'>,
+): Started | undefined {
+  if (!makeRoom || !(given.calls?.length || given.paths?.length)) return undefined;
+  const { snapshot, started } = withPlacedPods(given, plan);
+  const deployment = indexSnapshot(snapshot);
+  const placed = new Set(started.map(({ workload }) => deployment.findWorkload(workload)));
+  const hasTraffic = (deployment.allCalls ?? []).some(
+    ({ from, to, stress }) => stress > 0n && (placed.has(from) || placed.has(to)),
+  );
+  return { deployment, replay: replay(deployment, plan), hasTraffic };
+}
+
+export interface StartedCosts {
+  /** What the plan adds, in 10⁻¹² of the currency per hour. Either may be negative. */
+  readonly added: { readonly traffic: bigint; readonly communication: bigint };
+  /** The figures that replace those of the running replicas. Undefined unless a placed pod has traffic. */
+  readonly figures?: {
+    readonly traffic: bigint | undefined;
+    readonly communication: Plan['communication'];
+    readonly terms: Pick<Plan['objective'], 'traffic' | 'communication'>;
+  };
+}
+
+export function startedCosts(
+  today: IndexedSnapshot,
+  { deployment, replay: moves, hasTraffic }: Started,
+  { communicationPrice }: ResolvedOptions,
+): StartedCosts {
+  const { traffic: charged = 0n } = trafficCharges(today, placedInTheEnd(today, []));
+  const { traffic } = trafficCharges(deployment, placedInTheEnd(deployment, moves));
+  const [[before], [, after]] = [bytesBeforeAndAfter(today, []), bytesBeforeAndAfter(deployment, moves)];
+  const priced = (bytes: bigint): bigint =>
+    (bytes * money(communicationPrice ?? 0)) / 10n ** BigInt(BYTE_DECIMALS);
+  const added = { traffic: (traffic ?? 0n) - charged, communication: priced(after - before) };
+  if (!hasTraffic) return { added };
+  const rising = (start: bigint, rise: bigint): BeforeAndAfter => ({
+    before: formatMoney(start),
+    after: formatMoney(start + rise),
+  });
+  const communication = deployment.traffic && formatCommunication(before, after);
+  const terms = {
+    ...(communication &&
+      communicationPrice !== undefined && { communication: rising(priced(before), added.communication) }),
+    ...(traffic !== undefined && { traffic: rising(charged, added.traffic) }),
+  };
+  return { added, figures: { traffic, communication, terms } };
+}

@@ -1,0 +1,33 @@
+import { money } from '../decimal.ts';
+import { routeUnder, zonesOfLocations } from '../network/routes.ts';
+import type { ResolvedOptions } from '../options.ts';
+import { resourceUnits } from '../quantity.ts';
+import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+import { locationsOf } from './latency.ts';
+import type { RoomNetwork } from './room-form.ts';
+import type { Traffic } from './traffic.ts';
+
+/** @param indices of the workloads that run or are pending, by name */
+export function roomNetwork(
+  { nodes, workloads, calls: stated = [] }: Snapshot,
+  indices: ReadonlyMap<string, number>,
+  { communicationPrice = '0' }: ResolvedOptions,
+): RoomNetwork {
+  const routes = new Map(workloads.map((each) => [workloadKey(each), routeUnder(each.routing)]));
+  const calls = stated.flatMap(({ reach, stress = 0, ...ends }): Traffic[] => {
+    const [from, to] = [indices.get(refKey(ends.from)), indices.get(refKey(ends.to))];
+    if (from === undefined || to === undefined) return [];
+    const route = reach ? undefined : routes.get(refKey(ends.to));
+    const bytes = Number(resourceUnits('stress', stress));
+    return [
+      { from, to, stress: bytes, ...(route && { route }), ...(reach === 'nearest' && { isRouted: true }) },
+    ];
+  });
+  const callsOf = new Map(Array.from(indices.values(), (workload): [number, Traffic[]] => [workload, []]));
+  for (const call of calls) for (const end of [call.from, call.to]) callsOf.get(end)?.push(call);
+  const zones = zonesOfLocations(nodes);
+  const { names } = locationsOf(nodes);
+  const numbers = new Map(names.map((name, index) => [zones.get(name), index]));
+  const zoneOfLocation = Int32Array.from(names, (name) => numbers.get(zones.get(name)) as number);
+  return { calls, callsOf, zoneOfLocation, communicationPrice: money(communicationPrice) };
+}
