@@ -3,6 +3,7 @@ import { withCompliance } from '../model/compliance.ts';
 import { withExistingNames } from '../model/options/existing.ts';
 import { Options, resolveOptions } from '../model/options.ts';
 import type { PlanClaim } from '../model/plan.ts';
+import { withCrossings } from '../model/scheduling/borders.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import { type Carried, exclusionNow, underRules } from './under-rules.ts';
 
@@ -12,7 +13,7 @@ export function laterCheck(
   carried: Carried,
 ): { snapshot: Snapshot; plan: PlanClaim } {
   const { compliance: _, ...snapshot } = withCompliance(
-    underRules(current, carried),
+    underRules(withCrossings(current, plan.slots), carried),
     carried.rules?.compliance ?? [],
   );
   const options = plan.options && {

@@ -1,7 +1,7 @@
 /** Dumps and what their reports must say. The command and the service are both tested with them. */
 import { expect } from 'vitest';
 import type { Report } from '../../src/planning/report/format.ts';
-import { deployment, node } from '../kubernetes/objects.ts';
+import { controller, deployment, node, pod } from '../kubernetes/objects.ts';
 import { daemonSet, EDGE, machines, ON_EDGE, service } from '../kubernetes/platforms.ts';
 
 type Json = Record<string, unknown>;
@@ -33,6 +33,42 @@ const requiring = (key: string, value: string): Json => ({
 });
 const POOLED = { 'karpenter.sh/nodepool': 'default' };
 const MIXED = [...machines('m1'), ...machines('k1 k2', POOLED), ...deployment('web', ['k1'])];
+
+const ANCHOR = pod('anchor', 'n2');
+const TOLERANT = { tolerations: [{ key: 'spot', operator: 'Exists' }] };
+const BORDERS = [
+  ['eks.amazonaws.com/compute-type', undefined, 'hybrid'],
+  ['node.kubernetes.io/windows-build', '10.0.17763', '10.0.20348'],
+  ['iam.gke.io/gke-metadata-server-enabled', 'true', undefined],
+] as const;
+
+/** A pod with a toleration that its Deployment lacks. @param origin the template of its ReplicaSet */
+function tolerating(origin: Json): Json[] {
+  const template = { containers: [{ name: 'main' }] };
+  const [owner, set, running] = deployment('web', ['n1'], { spec: TOLERANT, template });
+  const nodes = machines('n1 n2', {}, { taints: [{ key: 'spot', effect: 'NoSchedule' }] });
+  return [
+    ...nodes,
+    ANCHOR,
+    owner,
+    running,
+    { ...set, spec: { replicas: 1, template: { spec: { ...template, ...origin } } } },
+  ];
+}
+
+const REVISION = { app: 'web', 'rollouts-pod-template-hash': 'h' };
+const [{ spec: OF_WEB }, SET, WEB] = deployment('web', ['n1'], { labels: REVISION });
+const BLUE_GREEN = [
+  ...machines('n1 n2'),
+  ANCHOR,
+  WEB,
+  service('active', { selector: REVISION }),
+  {
+    ...SET,
+    spec: OF_WEB,
+    metadata: { name: 'web-1', namespace: 'shop', ...controller('argoproj.io/v1alpha1', 'Rollout', 'web') },
+  },
+];
 
 export const NODE_PURPOSES: Case[] = [
   [
@@ -151,4 +187,70 @@ export const NODE_PURPOSES: Case[] = [
     {},
     removes('k2', /cannot add a node for itself/),
   ],
+
+  ['a toleration from admission counts', tolerating({}), PACK, removes('n1')],
+  ['a toleration that the owner has removed does not count', tolerating(TOLERANT), PACK, removes('')],
+  ...BORDERS.flatMap(([key, own, other]): Case[] => {
+    const objects = [
+      ...machines('n1', { [key]: own }),
+      ...machines('n2', { [key]: other }),
+      ANCHOR,
+      ...deployment('web', ['n1']),
+    ];
+    const drain = { evacuate: { nodes: ['n1'] } };
+    return [
+      [`a saving does not cross ${key}`, objects, PACK, removes('')],
+      [
+        `a drain crosses ${key} with a warning`,
+        objects,
+        drain,
+        (report) => {
+          removes('', /shop.web may move to nodes with another/)(report);
+          expect(report.plan.slots[0].moves).toMatchObject([{ to: 'n2' }]);
+        },
+      ],
+      [
+        `a drain stays on its side of ${key} if it can`,
+        [...objects, ...machines('n3', { [key]: own })],
+        drain,
+        ({ plan }) => expect(plan.slots[0].moves).toMatchObject([{ to: 'n3' }]),
+      ],
+    ];
+  }),
+  ['a list price leads the headline', EDGE, {}, removes('e1 e2', /^Save about 280 USD/)],
+  [
+    'a guessed price does not',
+    [...machines('n1 n2', { 'node.kubernetes.io/instance-type': 'cx33' }), ANCHOR],
+    {},
+    (report) => {
+      removes('n1', /^Save 1 node \(50 %\)/)(report);
+      expect(report.caveats.join()).toContain('guessed');
+    },
+  ],
+  [
+    'bind mount options need a node that declares them',
+    [
+      node(
+        'n1',
+        {},
+        {
+          status: {
+            conditions: [{ type: 'Ready', status: 'True' }],
+            declaredFeatures: ['VolumeBindMountOptions'],
+          },
+        },
+      ),
+      node('n2'),
+      ANCHOR,
+      ...deployment('web', ['n1'], {
+        spec: {
+          containers: [{ name: 'main', volumeMounts: [{ name: 'tmp', bindMountOptions: ['noexec'] }] }],
+        },
+      }),
+    ],
+    PACK,
+    removes(''),
+  ],
+  ['a Rollout stays if its Service selects a revision', BLUE_GREEN, PACK, removes('', /Service active/)],
+  ['such a Rollout may restart', BLUE_GREEN, { ...PACK, allowRecreate: true }, removes('n1', /briefly down/)],
 ];

@@ -1,10 +1,14 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
+import type { Taint, Toleration } from '../../../src/model/scheduling/node-scheduling.ts';
+import { untolerated } from '../../../src/model/scheduling/node-selection.ts';
 import { isAllowed } from '../../cluster/access-review.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { requiredScc } from '../decide/adopt/copy.ts';
+import { getNode } from '../observe/nodes.ts';
 import { type Group, stopsFirst } from '../plan/group.ts';
 import { confinementLoss } from './confinement.ts';
 
@@ -28,7 +32,12 @@ const IDENTITY = [
  */
 export async function successorRefusal(
   kube: Kube,
-  { namespace, controller, way: method = 'scale' }: Pick<Group, 'namespace' | 'controller'> & Partial<Group>,
+  {
+    namespace,
+    controller,
+    way: method = 'scale',
+    errands = [],
+  }: Pick<Group, 'namespace' | 'controller'> & Partial<Group>,
   running: Pod | string,
 ): Promise<string | undefined> {
   // Only an operator knows the pod that it would create.
@@ -49,11 +58,31 @@ export async function successorRefusal(
         : ((await admit(named).catch(throwUnless(409))) ??
           (await admit(pod).catch(throwUnless(400, 403, 422))));
     return admitted && stopsFirst(method) && running === original
-      ? confinementLoss(original, admitted)
+      ? (confinementLoss(original, admitted) ?? (await tolerationLoss(kube, original, admitted, errands)))
       : undefined;
   } catch (error) {
     return refusalIn(error);
   }
+}
+
+/** The plan counts on the tolerations that admission gave the original, but that policy may be gone. */
+async function tolerationLoss(
+  kube: Kube,
+  original: Pod,
+  successor: Pod,
+  moves: Group['errands'],
+): Promise<string | undefined> {
+  const [before, after] = [original, successor].map(({ spec }) => (spec?.tolerations ?? []) as Toleration[]);
+  if (isDeepStrictEqual(before, after)) return undefined;
+  for (const { to } of moves) {
+    const taints = ((await getNode(kube, to))?.spec?.taints ?? []) as Taint[];
+    const lost = untolerated(
+      taints.filter((taint) => !untolerated([taint], before)),
+      after,
+    );
+    if (lost) return `its replacement pod would not tolerate the taint ${lost.key} of ${to}`;
+  }
+  return undefined;
 }
 
 /** @throws an error that is no answer of the API server, or one that will pass */

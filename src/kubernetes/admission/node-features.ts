@@ -28,6 +28,13 @@ const FEATURES: readonly Feature[] = [
     'UserNamespacesHostNetworkSupport',
     (spec) => spec['hostUsers'] === false && spec['hostNetwork'] === true,
   ),
+  declared('VolumeBindMountOptions', (spec) =>
+    containersIn(spec).some(({ volumeMounts }) =>
+      recordsIn(volumeMounts).some(
+        ({ bindMountOptions }) => Array.isArray(bindMountOptions) && bindMountOptions.length > 0,
+      ),
+    ),
+  ),
   {
     label: 'restow.dev/UserNamespaces',
     isOn: ({ runtimeHandlers }) =>

@@ -1,5 +1,6 @@
 /** The room that a rollout needs before any old pod stops, in per cent of the replicas. Undefined means one pod. */
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import { selects } from '../../input/service-selectors.ts';
 
 /** A rolling update that may stop an old pod first needs no room. Percentages round down (`ResolveFenceposts`). */
 export function roomOfRollingUpdate(maxUnavailable: unknown = '25%', replicas: number): 0 | undefined {
@@ -16,4 +17,26 @@ export function roomOfArgoRollout(rollout: JsonRecord): number | undefined {
   if (!dynamicStableScale) return 100;
   const weights = [0, ...recordsIn(steps).flatMap(({ setWeight }) => Number(setWeight) || []), 100];
   return weights.slice(1).reduce((most, weight, i) => Math.max(most, weight - weights[i]), 0);
+}
+
+/**
+ * The name of a Service that selects an Argo Rollout's pods by their revision. A copy lacks that label until it is
+ * adopted, and so would get no traffic. If the Services are unknown, the Rollout's strategy names it.
+ */
+export function serviceOfRevision(
+  replicaSet: unknown,
+  rollout: unknown,
+  services: readonly JsonRecord[],
+): string | undefined {
+  const labels = recordAt(replicaSet, 'spec', 'template', 'metadata', 'labels');
+  const pod = { metadata: { ...recordAt(replicaSet, 'metadata'), labels } };
+  const found = services.find(
+    (each) => 'rollouts-pod-template-hash' in recordAt(each, 'spec', 'selector') && selects(each, pod),
+  );
+  const strategy = recordAt(rollout, 'spec', 'strategy');
+  const name =
+    services.length > 0
+      ? recordAt(found, 'metadata')['name']
+      : (recordAt(strategy, 'blueGreen')['activeService'] ?? recordAt(strategy, 'canary')['stableService']);
+  return typeof name === 'string' ? name.slice(0, 253) : undefined;
 }

@@ -72,6 +72,7 @@ export const OWNERS: readonly Scenario[] = [
       assertExit(refused, 1, /Service default\/stable selects rollouts-pod-template-hash/);
       assert.deepEqual(refused.writes, []);
       assert.equal((await user.plan()).objective.moves, 0);
+      assert.equal((await user.plan('--allow-recreate')).downtime, 2);
       await user.api.delete(`${services}/stable`);
       assert.ok(!(await movesAll(user)).some((write) => write.includes('/apps/')));
     },
