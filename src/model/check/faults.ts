@@ -20,8 +20,9 @@ import type { Replay } from './replay.ts';
 interface Spread {
   readonly fault: 'skewed' | 'sharingZone' | 'sharingNode';
   readonly counted: readonly number[];
-  /** Negative for a node in no domain, [node]. */
-  readonly domainOf: Int32Array;
+  /** Negative for a node in no domain. */
+  domainOf(node: number): number;
+  readonly domains: number;
   readonly maxSkew: number;
 }
 
@@ -56,7 +57,8 @@ export function faultsOf(
   const uneven = new Set<number>();
   for (const spreads of [stated(indexed, workloads), implied(indexed, workloads)])
     for (const spread of spreads) {
-      const [was, is] = sides.map((placed) => tallyOf(spread, placed));
+      const replicas = total(spread.counted.flatMap((w) => sides[0][w]).map(({ count }) => count));
+      const [was, is] = sides.map((placed) => tallyOf(spread, placed, replicas));
       const left = movesToEven(is, Math.max(0, total(was) - total(is)), spread.maxSkew);
       counts[spread.fault].before += movesToEven(was, 0, spread.maxSkew);
       counts[spread.fault].after += left;
@@ -69,12 +71,18 @@ function total(counts: readonly number[]): number {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
-function tallyOf({ counted, domainOf }: Spread, placed: readonly Placed[]): number[] {
-  const tally: number[] = [];
-  for (const domain of domainOf) if (domain >= 0) tally[domain] = 0;
-  for (const { node, count } of counted.flatMap((workload) => placed[workload]))
-    if (domainOf[node] >= 0) tally[domainOf[node]] += count;
-  return Object.values(tally);
+/** Replicas by domain. Of the empty domains, it lists one more than the replicas could fill: the rest change no skew. */
+function tallyOf(
+  { counted, domainOf, domains }: Spread,
+  placed: readonly Placed[],
+  replicas: number,
+): number[] {
+  const tally = new Map<number, number>();
+  for (const { node, count } of counted.flatMap((workload) => placed[workload])) {
+    const domain = domainOf(node);
+    if (domain >= 0) tally.set(domain, (tally.get(domain) ?? 0) + count);
+  }
+  return [...tally.values(), ...new Int32Array(Math.min(domains - tally.size, replicas + 1))];
 }
 
 /**
@@ -112,12 +120,13 @@ function* stated(
       const name = `${maxSkew} ${counted}`;
       if (map.domains === 0 || !counted.includes(w) || seenWith(map).has(name)) continue;
       seenWith(map).add(name);
-      yield { fault: 'skewed', counted, domainOf: map.of, maxSkew };
+      yield { fault: 'skewed', counted, domainOf: (node) => map.of[node], domains: map.domains, maxSkew };
     }
 }
 
 function* implied(indexed: IndexedSnapshot, workloads: readonly Workload[]): Generator<Spread> {
   const { domains } = indexed.pods;
+  const known = new Map<string, Suitable>();
   for (const [w, { affinity, topologySpreadConstraints = [] }] of workloads.entries()) {
     const { counts, rescheduled } = indexed.workloads[w];
     const {
@@ -127,10 +136,12 @@ function* implied(indexed: IndexedSnapshot, workloads: readonly Workload[]): Gen
     const near = [...required, ...preferred.map(({ podAffinityTerm }) => podAffinityTerm)];
     const isReplicated = rescheduled && total(counts.map(({ count }) => count)) > 1;
     if (!isReplicated || near.some(({ topologyKey }) => topologyKey === HOSTNAME)) continue;
-    const usable = usableNodes(indexed, w);
+    const suitable = suitableNodes(indexed, w, known);
+    const hosts = new Set(counts.map(({ node }) => node));
     const over = (key: string, map: DomainMap): Omit<Spread, 'fault'> => ({
       counted: [w],
-      domainOf: map.of.map((domain, node) => (usable[node] ? domain : -1)),
+      domainOf: (node) => (suitable.nodes[node] || hosts.has(node) ? map.of[node] : -1),
+      domains: suitable.domainsWith(map, hosts),
       maxSkew: topologySpreadConstraints.reduce(
         (most, each) => (each.topologyKey === key ? Math.max(most, each.maxSkew) : most),
         1,
@@ -141,17 +152,61 @@ function* implied(indexed: IndexedSnapshot, workloads: readonly Workload[]): Gen
   }
 }
 
-/** Whether a node hosts the workload, or would take it, has only its hosts' taints, and is preferred no less than one of them, [node]. */
-function usableNodes(indexed: IndexedSnapshot, workload: number): boolean[] {
-  const { counts, nodeSelector, nodeTerms: terms, tolerations, spot } = indexed.workloads[workload];
-  const hosts = new Set(counts.map(({ node }) => node));
+interface Suitable {
+  /** 1 for a suitable node, [node]. */
+  readonly nodes: Uint8Array;
+  /** The number of domains that have a suitable node or one of these. */
+  domainsWith(map: DomainMap, hosts: ReadonlySet<number>): number;
+}
+
+/** The most lists of suitable nodes that are kept for other workloads. */
+const MOST_KNOWN = 500;
+
+/**
+ * The nodes that would take the workload, have only its hosts' taints, and are preferred no less than one of its hosts.
+ * @param known earlier results, by all that they depend on
+ */
+function suitableNodes(indexed: IndexedSnapshot, workload: number, known: Map<string, Suitable>): Suitable {
+  const {
+    counts,
+    nodeSelector,
+    nodeTerms: terms,
+    preferredNodes,
+    tolerations,
+    spot,
+  } = indexed.workloads[workload];
   const accepted = counts.reduce((most, { node }) => Math.max(most, nodeWeight(indexed, workload, node)), 0);
   const taints = new Set(counts.flatMap(({ node }) => indexed.nodes[node].taints).map(({ key }) => key));
-  return indexed.nodes.map((node, n) => {
-    if (node.taints.some(({ key }) => !taints.has(key))) return false;
+  const takesSpot = spot !== undefined;
+  const name = JSON.stringify([
+    nodeSelector,
+    terms,
+    preferredNodes,
+    tolerations,
+    takesSpot,
+    accepted,
+    [...taints],
+  ]);
+  const found = known.get(name);
+  if (found) return found;
+  const nodes = Uint8Array.from(indexed.nodes, (node, n) => {
+    if (node.taints.some(({ key }) => !taints.has(key))) return 0;
     const isOpen = node.ready && !node.unschedulable && (node.billedWhenEmpty || node.hosted > 0);
-    const matches =
-      (spot !== undefined || !node.isSpot) && !mismatchOf({ nodeSelector, terms, tolerations }, node);
-    return hosts.has(n) || (isOpen && matches && nodeWeight(indexed, workload, n) <= accepted);
+    const matches = (takesSpot || !node.isSpot) && !mismatchOf({ nodeSelector, terms, tolerations }, node);
+    return isOpen && matches && nodeWeight(indexed, workload, n) <= accepted ? 1 : 0;
   });
+  const coverOf = memoized((map: DomainMap) => {
+    const covered = new Uint8Array(map.domains);
+    for (const [node, domain] of map.of.entries()) if (nodes[node] && domain >= 0) covered[domain] = 1;
+    return { covered, size: covered.reduce((sum, one) => sum + one, 0) };
+  });
+  const domainsWith: Suitable['domainsWith'] = (map, hosts) => {
+    const { covered, size } = coverOf(map);
+    return (
+      size + new Set(Array.from(hosts, (node) => map.of[node]).filter((domain) => covered[domain] === 0)).size
+    );
+  };
+  if (known.size === MOST_KNOWN) known.clear();
+  known.set(name, { nodes, domainsWith });
+  return { nodes, domainsWith };
 }

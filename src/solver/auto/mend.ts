@@ -34,13 +34,23 @@ export function* mendStage({ problem }: Context, state: State): Task<StageEnd> {
     let paid = mending.work + tested;
     const end = paid + Math.min(STAGE_WORK.most, STAGE_WORK.first * 2 ** state.stages);
     yield mending.work + 5 * problem.groups;
+    const takeWork = (): number => {
+      const due = mending.work + tested - paid;
+      paid += due;
+      return due;
+    };
     for (; idle < all && paid < end; next = (next + 1) % all) {
       const before = draft.score();
       if (next < length) meetLimit(mending, faults.limits[next]);
-      else mending.spread(next - length);
+      else
+        for (const _ of mending.spread(next - length)) {
+          yield takeWork();
+          // A large workload takes several stages, so that a stopped search keeps its moves.
+          if (paid > end + STAGE_WORK.most && better(problem, draft.score(), before))
+            return { best: draft.schedule(), next, idle: 0, isLast: false };
+        }
       idle = better(problem, draft.score(), before) ? 0 : idle + 1;
-      yield 1 + mending.work + tested - paid;
-      paid = mending.work + tested;
+      yield 1 + takeWork();
     }
     return { best: draft.schedule(), next, idle, isLast: idle >= all };
   };

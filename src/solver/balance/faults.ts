@@ -1,7 +1,9 @@
 /** The objective of the option `rebalance`, kept up to date as replicas move, and its lower bounds. */
+
 import { FAULT, FAULTS } from '../../model/plan/objective.ts';
 import type { EvenSpread } from '../../model/problem/objective-terms.ts';
-import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
+import type { Problem, Schedule } from '../../model/problem.ts';
+import { memoized } from '../../model/values/memoized.ts';
 import { placedBy, shift } from '../communication.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { sum } from '../sum.ts';
@@ -119,6 +121,16 @@ export class Faults {
   }
 }
 
+const knownCounts = new WeakMap<Problem, WeakMap<Schedule, number[]>>();
+
+/** The faults after a schedule. A search asks about its best one at every pause, and counting visits every replica. */
+export function faultsAfter(problem: Problem, schedule: Schedule): number[] {
+  const bySchedule = knownCounts.get(problem) ?? new WeakMap();
+  const counts = bySchedule.get(schedule) ?? new Faults(problem, schedule).counts;
+  knownCounts.set(problem, bySchedule.set(schedule, counts));
+  return [...counts];
+}
+
 interface LeastFaults {
   readonly counts: readonly number[];
   /** A bound for the plans that reach all these counts. */
@@ -140,12 +152,15 @@ function boundFaults(problem: Problem): LeastFaults {
   const isPinned = (workload: number): boolean =>
     groupsOf(problem, workload).every((group) => !problem.groupMovable[group]);
   counts[FAULT.missedLimits] = limits.filter(({ workloads }) => workloads.every(isPinned)).length;
+  const reachIn = memoized((domainOf: Int32Array) =>
+    memoized((classes: string) => reachOf(problem, domainOf, JSON.parse(classes))),
+  );
   // A move mends at most one fault of each spread. So only the spreads of different workloads add up.
   const ofWorkload = talliesOf.map(() => 0);
   let ofShared = Math.sign(limits.length - counts[FAULT.missedLimits]);
   for (const tally of new Set(talliesOf.flat())) {
     const { fault, counted } = tally.spread;
-    const least = tally.faults > 0 ? leastOf(problem, tally) : 0;
+    const least = tally.faults > 0 ? leastOf(problem, tally, reachIn(tally.spread.domainOf)) : 0;
     counts[fault] += least;
     if (counted.length > 1) ofShared = Math.max(ofShared, tally.faults - least);
     else ofWorkload[counted[0]] = Math.max(ofWorkload[counted[0]], tally.faults - least);
@@ -153,25 +168,54 @@ function boundFaults(problem: Problem): LeastFaults {
   return { counts, moves: Math.max(ofShared, sum(ofWorkload)) };
 }
 
+/** The domains that replicas of some arrival classes may enter. Most workloads share their classes with others. */
+interface Reach {
+  /** For each class, 1 for these domains, and their number. */
+  readonly entered: readonly { readonly isOpen: Uint8Array; readonly size: number }[];
+  /** One domain for each set of classes that may enter, with the number of such domains. */
+  readonly samples: readonly (readonly [domain: number, times: number])[];
+}
+
+function reachOf({ arrivable, nodes }: Problem, domainOf: Int32Array, classes: readonly number[]): Reach {
+  const domains = 1 + domainOf.reduce((most, domain) => Math.max(most, domain), -1);
+  const entered = classes.map((each) => {
+    const isOpen = new Uint8Array(domains);
+    for (let node = 0; node < nodes; node++)
+      if (domainOf[node] >= 0 && arrivable[each * nodes + node] === 1) isOpen[domainOf[node]] = 1;
+    return { isOpen, size: isOpen.reduce((size, one) => size + one, 0) };
+  });
+  const alike = Map.groupBy(Array(domains).keys(), (domain) =>
+    entered.reduce((key, { isOpen }) => key + isOpen[domain], ''),
+  );
+  return { entered, samples: Array.from(alike.values(), (some) => [some[0], some.length] as const) };
+}
+
 /** A domain keeps the replicas that cannot leave it, and gains at most those that may enter it. */
-function leastOf(problem: Problem, { spread, counts, faults }: Tally): number {
+function leastOf(
+  problem: Problem,
+  { spread, counts, faults }: Tally,
+  reach: (classes: string) => Reach,
+): number {
   const { groupNode, groupCount, groupMovable, arrivalClass } = problem;
-  const { domainOf, domains, counted } = spread;
-  const fewest = Array.from({ length: domains }, (_, domain) => counts.get(domain) ?? 0);
-  const most = [...fewest];
+  const { domainOf, counted } = spread;
   const movable = counted.flatMap((w) => groupsOf(problem, w)).filter((group) => groupMovable[group]);
   if (movable.some((group) => domainOf[groupNode[group]] < 0)) return 0;
-  let free = 0;
-  for (const alike of Map.groupBy(movable, (group) => arrivalClass[group]).values()) {
-    const reached = new Set(
-      domainOf.filter((domain, node) => domain >= 0 && mayArrive(problem, alike[0], node)),
-    );
-    const leaving = alike.filter((group) => reached.size > Number(reached.has(domainOf[groupNode[group]])));
-    const replicas = sum(leaving.map((group) => groupCount[group]));
-    for (const group of leaving) fewest[domainOf[groupNode[group]]] -= groupCount[group];
-    for (const domain of reached) most[domain] += replicas;
-    free += replicas;
+  const byClass = Map.groupBy(movable, (group) => arrivalClass[group]);
+  const { entered, samples } = reach(JSON.stringify([...byClass.keys()]));
+  const fewest = new Map(counts);
+  const free = Array.from(byClass.values(), (alike, i) => {
+    const leaving = alike.filter((group) => entered[i].size > entered[i].isOpen[domainOf[groupNode[group]]]);
+    for (const group of leaving) shift(fewest, domainOf[groupNode[group]], -groupCount[group]);
+    return sum(leaving.map((group) => groupCount[group]));
+  });
+  const gainOf = (domain: number): number =>
+    sum(free.map((replicas, i) => replicas * entered[i].isOpen[domain]));
+  const takers = new Map<number, number>();
+  for (const [domain, times] of samples) shift(takers, gainOf(domain), times);
+  for (const [domain, count] of counts) {
+    shift(takers, gainOf(domain), -1);
+    shift(takers, gainOf(domain) + count, 1);
   }
-  const [givers, takers] = [fewest, most].map((each): Sizes => each.map((count) => [count, 1]));
-  return Math.max(faults - free, movesToEven(spread, sum([...counts.values()]), givers, takers));
+  const givers: Sizes = Array.from(fewest.values(), (count) => [count, 1] as const);
+  return Math.max(faults - sum(free), movesToEven(spread, sum([...counts.values()]), givers, takers));
 }

@@ -1,12 +1,12 @@
 /** The neighbourhoods of the option `rebalance` that move one replica of a workload to a better node. */
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { memoized } from '../../model/values/memoized.ts';
 import { better } from '../levels.ts';
 import { rowsOf } from '../schedule.ts';
 import { NodeGroups } from '../search/context.ts';
 import { firstSlot } from '../search/fit.ts';
 import { type ScheduleState, scheduleStateOf } from '../state/schedule-state.ts';
 import { type Faults, groupsOf } from './faults.ts';
+import { TargetClasses } from './target-classes.ts';
 
 /** For one move: the full nodes on which room is made, the replicas that leave each, and the failed tests of the end state. */
 const MOST = { fullNodes: 6, evictions: 4, refusals: 8 };
@@ -17,10 +17,7 @@ export class Mending {
   readonly #problem: Problem;
   readonly #groups: NodeGroups;
   readonly #isAllowed: ((schedule: Schedule) => boolean) | undefined;
-  readonly #isPerNode = memoized((domainOf: Int32Array): boolean => {
-    const inside = domainOf.filter((domain) => domain >= 0);
-    return new Set(inside).size === inside.length;
-  });
+  readonly #targets: TargetClasses;
   readonly #depth: number;
   #refusals = 0;
 
@@ -39,12 +36,13 @@ export class Mending {
     this.#problem = problem;
     this.#depth = depth;
     this.#groups = new NodeGroups(problem);
+    this.#targets = new TargetClasses(problem, this.draft.hosted);
     this.#isAllowed = isAllowed;
   }
 
   get work(): number {
     const { changes, evaluations, asked } = this.draft;
-    return 4 * changes + evaluations + asked;
+    return 4 * changes + evaluations + asked + this.#targets.work;
   }
 
   /** Keeps a change if it succeeds and improves the plan. */
@@ -59,17 +57,24 @@ export class Mending {
     return false;
   }
 
-  /** Moves replicas while that mends a fault, and then cancels or replaces each move of the workload if that is better. */
-  spread(workload: number): void {
+  /**
+   * Moves replicas while that mends a fault, and then cancels or replaces each move of the workload if that is better.
+   * It pauses after each.
+   */
+  *spread(workload: number): Generator<void> {
     const { draft } = this;
     const isUneven = (): boolean =>
       this.faults.talliesOf[workload].some(({ spread, faults }) => spread.fault <= this.#depth && faults > 0);
-    while (isUneven() && (this.#relocate(workload) || this.#displace(workload))) draft.settle();
+    while (isUneven() && (this.#relocate(workload) || this.#displace(workload))) {
+      draft.settle();
+      yield;
+    }
     for (const [group, target, slot] of groupsOf(this.#problem, workload).flatMap((each) =>
       draft.rows.leaving(each),
     )) {
       const cancel = (): boolean => draft.takeBack(group, target, slot);
       if (!this.attempt(cancel) && isUneven()) this.attempt(() => cancel() && this.#relocate(workload));
+      yield;
     }
   }
 
@@ -150,33 +155,20 @@ export class Mending {
   *#ranked(groups: readonly number[], most: -1 | 0): Generator<[group: number, target: number]> {
     if (groups.length === 0) return;
     const { draft, faults } = this;
-    const { groupNode, groupWorkload, location, arrivalClass } = this.#problem;
+    const { groupNode, groupWorkload, arrivalClass } = this.#problem;
     const workload = groupWorkload[groups[0]];
     const isTied = faults.limitsOf[workload].length > 0 || draft.latency.isTied(workload);
-    const tallies = faults.talliesOf[workload].map(({ spread: { domainOf }, counts }) => ({
-      domainOf,
-      counts,
-      isPerNode: this.#isPerNode(domainOf),
-    }));
-    const kindOf = (node: number): string =>
-      tallies.reduce(
-        (kind, { domainOf, counts, isPerNode }) =>
-          `${kind} ${isPerNode && domainOf[node] >= 0 ? (counts.get(domainOf[node]) ?? 0) : domainOf[node]}`,
-        isTied ? `${location[node]}` : '',
-      );
+    const { classes, keyOf } = this.#targets.of(faults.talliesOf[workload], isTied);
     const { hosted } = draft;
-    const targets = Map.groupBy(
-      [...hosted.keys()].sort((a, b) => hosted[a] - hosted[b]),
-      kindOf,
-    );
     const sources = Map.groupBy(
       groups.toSorted((a, b) => hosted[groupNode[b]] - hosted[groupNode[a]]),
-      (group) => `${arrivalClass[group]} ${kindOf(groupNode[group])}`,
+      (group) => `${arrivalClass[group]} ${keyOf(groupNode[group])}`,
     );
-    draft.evaluations += hosted.length / 4 + 2 * sources.size * targets.size;
+    draft.evaluations += groups.length + 2 * sources.size * classes.length;
     const pairs = [...sources.values()].flatMap((from) =>
-      [...targets.values()].flatMap((to) => {
-        const sample = to.find((node) => draft.isOpen(from[0], node));
+      classes.flatMap((to) => {
+        const sample =
+          to.first === groupNode[from[0]] ? to.nodes().find((node) => node !== to.first) : to.first;
         if (sample === undefined) return [];
         faults.change(from[0], sample, 1);
         const after = [...faults.counts];
@@ -185,7 +177,7 @@ export class Mending {
       }),
     );
     for (const { from, to } of pairs.sort((a, b) => compared(a.after, b.after)))
-      for (const target of to) yield [from[0], target];
+      for (const target of to.nodes()) if (draft.isOpen(from[0], target)) yield [from[0], target];
   }
 }
 
