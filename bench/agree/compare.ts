@@ -4,8 +4,8 @@ import type { Plan } from '../../src/model/plan.ts';
 import { parseAmount } from '../../src/model/score.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Engine } from '../../src/solver/highs.ts';
-import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
+import { solveCold } from '../../test/solver/cold-start.ts';
 
 export const COMPARED = ['exact', 'ilp', 'search', 'heuristic', 'recreate', 'rolling-update'] as const;
 type Compared = (typeof COMPARED)[number];
@@ -38,7 +38,7 @@ export async function compareStrategies(
   const answers: Answered[] = [];
   const contradictions: string[] = [];
   for (const strategy of COMPARED) {
-    const { plan, rejected } = await solve(snapshot, { ...options, strategy }, engine, SOLVER_VERSION);
+    const { plan, rejected } = await solveCold(snapshot, { ...options, strategy }, engine, SOLVER_VERSION);
     for (const { message } of rejected) contradictions.push(`${strategy}: turned down, ${message}`);
     answers.push(answered(snapshot, { ...options, strategy }, strategy, plan));
   }

@@ -49,7 +49,7 @@ export function anonymous(planner: Planner): Planner {
         (rename) => ({ options: optionsOf(withOwners(body), rename) }),
         (renamed) => planner.plan(renamed, onProgress, isLate),
       ).then((plan) => identified(plan, body)),
-    explain: (body) =>
+    explain: (body, _plan, isLate) =>
       ask(
         body,
         (rename) => {
@@ -60,7 +60,7 @@ export function anonymous(planner: Planner): Planner {
             reasons: { ...body.reasons, ...(nodes && { empty: nodes }) },
           };
         },
-        planner.explain,
+        (renamed) => planner.explain(renamed, undefined, isLate),
       ).then((explanation) => ({ ...explanation, plan: identified(explanation.plan, body) })),
     check: (body) => ask(body, (rename) => ({ plan: planOf(body.plan, rename) }), planner.check),
   };

@@ -24,6 +24,7 @@ export interface Planner {
   explain(
     body: RequestBody & { readonly reasons: Record<string, unknown> },
     plan?: Plan,
+    isLate?: () => boolean,
   ): Promise<Explanation>;
   /** Without options, the plan is checked within those that it echoes. */
   check(body: Pick<RequestBody, 'snapshot'> & { readonly plan: PlanClaim }): Promise<CheckAnswer>;

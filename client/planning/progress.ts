@@ -37,12 +37,15 @@ export class Search {
     return this.#hasCutSteps;
   }
 
-  readonly isOutOfTime = (): boolean => {
-    if (performance.now() - this.#started >= this.#milliseconds) this.#stoppedBy ??= '--time-limit';
-    return this.#stoppedBy !== undefined;
-  };
+  readonly isOutOfTime = (): boolean => this.#hasPassed(this.#milliseconds);
 
-  async plan(body: RequestBody): Promise<Plan> {
+  #hasPassed(milliseconds: number): boolean {
+    const isLate = performance.now() - this.#started >= milliseconds;
+    if (isLate) this.#stoppedBy ??= '--time-limit';
+    return isLate || this.#stoppedBy === 'Ctrl-C';
+  }
+
+  async plan(body: RequestBody, isLate = this.isOutOfTime): Promise<Plan> {
     const interrupt = (): void => {
       this.#stoppedBy = 'Ctrl-C';
     };
@@ -53,13 +56,13 @@ export class Search {
       );
       // Signals are delivered only between turns of the event loop.
       await setImmediate();
-      return this.isOutOfTime() ? 'stop' : undefined;
+      return isLate() ? 'stop' : undefined;
     };
     // Once, so that a second Ctrl-C ends the process. A service has no partial result to wait for.
     if (this.#planner.isLocal) process.once('SIGINT', interrupt);
     this.#terminal.status?.('Planning...');
     try {
-      return await this.#planner.plan(body, onProgress, this.isOutOfTime);
+      return await this.#planner.plan(body, onProgress, isLate);
     } finally {
       process.off('SIGINT', interrupt);
       this.#terminal.status?.('');
@@ -76,7 +79,7 @@ export class Search {
       const known = this.#stepPlans.get(key);
       if (known) return known;
       const plan = this.isOutOfTime() ? undefined : await this.plan(request);
-      this.#hasCutSteps ||= this.#stoppedBy !== undefined;
+      this.#hasCutSteps ||= this.isOutOfTime();
       if (!plan) throw new OutOfTime();
       this.#stepPlans.set(key, plan);
       return plan;
@@ -88,12 +91,15 @@ export class Search {
     });
   }
 
-  /** Spends what remains of a time limit on a search without a work limit. @returns its plan, unless that gains nothing */
-  async longer({ request: { snapshot, options }, plan }: Solved): Promise<Plan> {
+  /** Spends a share of the remaining time on a search without a work limit. @returns its plan, unless that gains nothing */
+  async longer({ request: { snapshot, options }, plan }: Solved, share = 1): Promise<Plan> {
     const isSettled = plan.stoppedBy === 'proof' || plan.stoppedBy === 'gap';
     const hasTimeLeft = Number.isFinite(this.#milliseconds) && !this.isOutOfTime();
     if (isSettled || options.workLimit !== undefined || !hasTimeLeft) return plan;
-    const found = await this.plan({ snapshot, options: { ...options, workLimit: MAX_WORK_LIMIT } });
+    const end = share * this.#milliseconds + (1 - share) * (performance.now() - this.#started);
+    const found = await this.plan({ snapshot, options: { ...options, workLimit: MAX_WORK_LIMIT } }, () =>
+      this.#hasPassed(end),
+    );
     // That search repeats the default one before it goes on.
     return found.work > plan.work && !isDeepStrictEqual(found.objective, plan.objective) ? found : plan;
   }

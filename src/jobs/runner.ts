@@ -1,5 +1,4 @@
-import type { PlanRequest } from '../model/read-question.ts';
-import type { SolvedStep } from '../solver/solve-step.ts';
+import type { SolvedStep, StepRequest } from '../solver/solve-step.ts';
 import type { StepMessage } from '../store/due-jobs.ts';
 
 /** Whom a solve is for, on a platform where solves wait in a queue. */
@@ -12,7 +11,7 @@ export interface Caller {
 /** The dependencies of running jobs. */
 export interface Runner {
   db: D1Database;
-  solveStep(request: PlanRequest, before?: Uint8Array, units?: number, caller?: Caller): Promise<SolvedStep>;
+  solveStep(request: StepRequest, before?: Uint8Array, units?: number, caller?: Caller): Promise<SolvedStep>;
   solverVersion: string;
   /** Milliseconds since 1970. */
   now(): number;

@@ -7,9 +7,9 @@ import { earlierMovesIn } from './auto/resume.ts';
 import { BalancePhase, type BalanceState } from './balance/balance.ts';
 import { worthwhile } from './minimum-saving.ts';
 import { completed } from './room/complete.ts';
-import { SHORT_STEP } from './run-strategy.ts';
-import { shortfallWarnings } from './shortfall.ts';
-import type { Outcome } from './strategy.ts';
+import { provesOwnCost, SHORT_STEP } from './run-strategy.ts';
+import { programNotes, shortfallWarnings } from './shortfall.ts';
+import type { Outcome, Strategy } from './strategy.ts';
 import { complete } from './task.ts';
 import { withinHints } from './topology-hints.ts';
 import { withTypesOf } from './type-limit/limited-step.ts';
@@ -32,21 +32,28 @@ export class Finish {
       canonical,
       resolved,
       problem: whole,
-    }: { canonical: Snapshot; resolved: ResolvedOptions; problem: Problem },
+      strategy,
+    }: { canonical: Snapshot; resolved: ResolvedOptions; problem: Problem; strategy?: Strategy },
     given: Outcome,
   ) {
     const problem = withTypesOf(whole, given.schedule);
     const run = atLimit(given, resolved);
-    const isClose = given.stoppedBy === 'strategy-end' && isWithinGap(whole, run.schedule, run.bounds);
+    const isClose =
+      given.stoppedBy === 'strategy-end' &&
+      !strategy?.ownCost &&
+      isWithinGap(whole, run.schedule, run.bounds);
     const { outcome, warnings } = worthwhile(
       problem,
       resolved,
       withinHints(problem, completed(problem, resolved, isClose ? { ...given, stoppedBy: 'gap' } : run)),
     );
+    const isOpen = outcome.proved && strategy && !provesOwnCost(whole, strategy, outcome.schedule);
     this.#unbalanced = {
       problem,
-      outcome,
-      warnings: [...warnings, ...shortfallWarnings(problem, resolved, run)],
+      outcome: isOpen
+        ? { ...outcome, proved: false, stoppedBy: run.proved ? 'strategy-end' : run.stoppedBy }
+        : outcome,
+      warnings: [...warnings, ...shortfallWarnings(problem, resolved, run), ...programNotes(run)],
     };
     // The work of a stopped job is the limit that reproduces its plan.
     this.#workLimit = given.stoppedBy === 'stopped' ? given.work : resolved.workLimit;

@@ -1,5 +1,5 @@
 /** Runs a strategy step by step, until it is done or reaches the work limit. */
-import type { Problem } from '../model/problem.ts';
+import type { Problem, Schedule } from '../model/problem.ts';
 import type { BalanceState } from './balance/balance.ts';
 import { type Engine, Interrupted } from './highs.ts';
 import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
@@ -69,7 +69,7 @@ export async function nextStep(
   units = STEP,
 ): Promise<Run> {
   const makesRoom = problem.room?.isGoal;
-  if (!makesRoom && Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0)
+  if (!makesRoom && mayNothingMove(problem))
     return { ...byEndState(problem, nothingMayMove(problem)), work: 0 };
   const spent = before?.work ?? 0;
   const stepOn = async (searched: Problem, state: Uint8Array | undefined, most: number): Promise<Run> => {
@@ -87,13 +87,22 @@ export async function nextStep(
       ...(engineFailed !== undefined && { engineFailed }),
     };
   };
-  return strategy.breaksRules || makesRoom
-    ? stepOn(problem, before?.state, units)
-    : limitedStep(problem, before, units, stepOn);
+  if (strategy.breaksRules || makesRoom) return stepOn(problem, before?.state, units);
+  const run = await limitedStep(problem, before, units, stepOn);
+  return { ...run, proved: run.proved && provesOwnCost(problem, strategy, run.best) };
+}
+
+/** Bounds on the bill prove nothing about the cost that a policy minimizes. */
+export function provesOwnCost(problem: Problem, strategy: Strategy, schedule: Schedule): boolean {
+  return mayNothingMove(problem) || !strategy.ownCost?.(problem, schedule);
+}
+
+function mayNothingMove({ movableReplicas, maxMoves, maxSlots }: Problem): boolean {
+  return Math.min(movableReplicas, maxMoves, maxSlots) === 0;
 }
 
 /** Judges the plan of a strategy that ignores the reserve and pending pods by its end state, and cuts it down. */
-function byEndState(problem: Problem, step: StepResult, before?: Run): StepResult {
+export function byEndState(problem: Problem, step: StepResult, before?: Run): StepResult {
   const isDictated = problem.target !== undefined || step.missing !== undefined;
   if (!problem.reserve && (isDictated || !keepsRoom(problem))) return step;
   const { schedule: part } = (isDictated ? withinReserve : withinFinalRules)(problem, step.best);
@@ -112,7 +121,7 @@ export function isOver({ done, work }: Run, workLimit: number): boolean {
 /** @param isStopped whether the run ends here although it has work left */
 export function outcomeOf(
   { name, mode, breaksRules }: Strategy,
-  { best, missing, room, bounds, proved, binding, done, work, engineFailed }: Run,
+  { best, missing, room, bounds, proved, binding, done, work, engineFailed, program }: Run,
   isStopped = false,
 ): Ended {
   const stoppedBy = proved ? 'proof' : done ? 'strategy-end' : isStopped ? 'stopped' : 'work-limit';
@@ -128,6 +137,7 @@ export function outcomeOf(
     stoppedBy,
     binding: stoppedBy === 'work-limit' ? [...binding, 'workLimit'] : binding,
     work,
+    ...(program && { program }),
     ...(engineFailed !== undefined && { engineFailed }),
   };
 }

@@ -1,11 +1,14 @@
 /** Warns where a search ended far from its bound, so that its plan is not taken for all there is to save. */
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Warning } from '../model/plan.ts';
-import type { Problem } from '../model/problem.ts';
+import { mayArrive, type Problem, type Schedule } from '../model/problem.ts';
 import { supports } from './exact/exact.ts';
 import { levelsOf } from './levels.ts';
 import { hasFinalRules, scoreOf } from './objective.ts';
+import { applyRows, initialProgress } from './progress.ts';
 import type { Ended } from './run-strategy.ts';
+import { rowsOf } from './schedule.ts';
+import type { ProgramResult } from './strategy.ts';
 
 /** From this gap on, a plan without moves must not be read as "nothing to save". */
 const LARGE_GAP = 0.05;
@@ -38,14 +41,60 @@ export function shortfallWarnings(
       ? [noPlanWarning(problem, gap)]
       : [];
   if (!(gap > 0) || stoppedBy === 'stopped' || outcome.engineFailed !== undefined) return [];
+  const unused =
+    strategy === 'heuristic' && stoppedBy !== 'work-limit' && cheaperEmptyNode(problem, schedule);
+  if (unused) {
+    const message = `The strategy heuristic moves no replica to an empty node, so it left the cheaper node ${unused} unused. The default strategy, auto, may find a better plan.`;
+    return [{ code: 'stopped-short', subject: 'strategy', cause: 'unused-empty-node', message }];
+  }
   const why =
     stoppedBy === 'work-limit'
       ? 'it reached the work limit'
-      : hasFinalRules(problem)
-        ? 'it searches without the reserve, and then drops the moves that break it'
+      : hasFinalRules(problem) && outcome.program !== 'too-large'
+        ? `${outcome.program ? 'its integer program' : 'it'} searches without the reserve, and then drops the moves that break it`
         : ending(problem);
   const message = `The strategy ${strategy} stopped without a proof: ${why}. The default strategy, auto, may find a better plan.`;
   return [{ code: 'stopped-short', subject: 'strategy', message }];
+}
+
+/** The cheapest node that was empty from the start, and could take a replica from a dearer node that the plan keeps. */
+function cheaperEmptyNode(problem: Problem, schedule: Schedule): string | undefined {
+  const { price, groupNode, groupMovable, groupWorkload, demand, capacity, use, resources } = problem;
+  const progress = initialProgress(problem);
+  const empty = [...price.keys()].filter((node) => progress.hosted[node] === 0);
+  applyRows(problem, progress, rowsOf(schedule));
+  const pinned = new Set(groupNode.filter((_, group) => !groupMovable[group]));
+  const staying = [...groupNode.keys()].filter(
+    (group) => progress.left[group] > 0 && !pinned.has(groupNode[group]),
+  );
+  const kinds = [...Array(resources).keys()];
+  const takes = (node: number, group: number): boolean =>
+    price[node] < price[groupNode[group]] &&
+    mayArrive(problem, group, node) &&
+    kinds.every(
+      (k) =>
+        demand[groupWorkload[group] * resources + k] <=
+        capacity[node * resources + k] - use[node * resources + k],
+    );
+  const found = empty
+    .sort((a, b) => price[a] - price[b])
+    .find((node) => staying.some((group) => takes(node, group)));
+  return found === undefined ? undefined : problem.nodeNames[found];
+}
+
+const PROGRAM_RESULTS: Record<ProgramResult, string> = {
+  improved: 'The integer program improved that start',
+  proved: 'The integer program proved that start optimal',
+  'not-needed': 'That start was proved optimal before the integer program ran',
+  'too-large': 'The integer program was too large to solve, so the plan is that start',
+  'no-gain': 'The integer program neither improved nor proved that start',
+};
+
+/** Credits the plan of `ilp` to the search that found it. Released clients take `conversion` as a plain note. */
+export function programNotes({ program }: Ended): Warning[] {
+  if (!program) return [];
+  const message = `The strategy ilp starts from the heuristic or a short run of auto. ${PROGRAM_RESULTS[program]}.`;
+  return [{ code: 'conversion', subject: 'strategy', cause: `ilp-${program}`, message }];
 }
 
 function reserveCutWarning({ strategy, schedule }: Ended): Warning {

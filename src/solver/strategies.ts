@@ -2,12 +2,12 @@ import type { STRATEGY_CHOICES } from '../model/options.ts';
 import type { Problem } from '../model/problem.ts';
 import { pipeline, rebalancing } from './auto/pipeline.ts';
 import { withSmallerCatalogFirst } from './auto/smaller-catalog.ts';
+import { warmIlp } from './auto/warm-ilp.ts';
 import { withZoneMinimums } from './auto/zone-minimums.ts';
 import { recreate } from './baselines/recreate.ts';
 import { rollingUpdate } from './baselines/rolling-update.ts';
 import { exact } from './exact/exact.ts';
 import { heuristic } from './heuristic/heuristic.ts';
-import { ilp } from './ilp/index.ts';
 import { bandwidthAware } from './policies/bandwidth-aware.ts';
 import { callGraphAware } from './policies/call-graph-aware.ts';
 import { hybrid } from './policies/hybrid.ts';
@@ -26,8 +26,8 @@ const BY_NAME: Record<Exclude<(typeof STRATEGY_CHOICES)[number], 'auto'>, Strate
   search,
   // Branch and price, which proves small deployments optimal.
   exact,
-  // The paper's integer program on HiGHS, for models that are small enough.
-  ilp,
+  // The paper's integer program on HiGHS, from the plan of a short run of `auto`.
+  ilp: warmIlp,
   // The paper's baselines RC and RU, for comparison.
   recreate,
   'rolling-update': rollingUpdate,
@@ -46,6 +46,6 @@ export function strategyFor(choice: (typeof STRATEGY_CHOICES)[number], problem?:
   if (choice === 'auto' && problem?.rebalance) return rebalancing;
   if (choice === 'auto') return problem && isHinted(problem) ? withZoneMinimums : pipeline;
   const strategy = BY_NAME[choice];
-  const needsHelp = problem?.ceilings?.length && [search, exact, ilp].includes(strategy);
+  const needsHelp = problem?.ceilings?.length && [search, exact].includes(strategy);
   return needsHelp ? withSmallerCatalogFirst(strategy) : strategy;
 }

@@ -6,12 +6,12 @@ import { toProblem } from '../../src/model/to-problem.ts';
 import type { Engine } from '../../src/solver/highs.ts';
 import { ilp } from '../../src/solver/ilp/index.ts';
 import { evaluate, levelsOf } from '../../src/solver/levels.ts';
-import { solve } from '../../src/solver/solve.ts';
 import type { StepResult } from '../../src/solver/strategy.ts';
 import { withNodeRules } from '../generate/node-rules.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { type Reached, reachable } from './brute-force.ts';
 import { tightSnapshot } from './brute-force-tight.ts';
+import { solveCold } from './cold-start.ts';
 
 /** Compares the strategy `ilp` with brute force, alone and through `solve`. */
 
@@ -113,7 +113,7 @@ export async function compare(i: number, questions: Options[], engine: Engine): 
       if (best.slots > 1) result.severalSlots++;
       if (best !== bestReached(snapshot, { ...options, maxSlots: 5, maxMoves: 5 }, reached)) result.limited++;
       values[at].add(levels(snapshot, options, best).join());
-      const { plan, rejected } = await solve(snapshot, options, engine, 'test');
+      const { plan, rejected } = await solveCold(snapshot, options, engine, 'test');
       if (latencyIn === 'slots' && at === 0 && plan.inherited.length > 0) result.inherited++;
       const faults = [
         ...rejected.map(({ message }) => `rejected: ${message}`),
@@ -257,7 +257,7 @@ export async function answerFaults(
   const all: string[] = [];
   for (const strategy of [...proving, ...others]) {
     const asked = { ...options, strategy };
-    const { plan, rejected } = await solve(snapshot, asked, engine, 'test');
+    const { plan, rejected } = await solveCold(snapshot, asked, engine, 'test');
     see?.(strategy, plan);
     const faults = [
       ...rejected.map(({ message }) => `rejected: ${message}`),

@@ -5,10 +5,10 @@ import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { PlanRoom } from '../../src/model/plan/room.ts';
 import type { Plan, PlanClaim } from '../../src/model/plan.ts';
 import type { Engine } from '../../src/solver/highs.ts';
-import { solve } from '../../src/solver/solve.ts';
 import { allFeatures, type Request } from '../generate/all-features.ts';
 import { reachable } from './brute-force.ts';
 import { type Comparison, NOTHING_COMPARED } from './brute-force-compare.ts';
+import { solveCold } from './cold-start.ts';
 import { invoice } from './invoice.ts';
 
 /** Instances that mix all features have these numbers. */
@@ -39,7 +39,7 @@ export async function compareEndState(i: number, engine: Engine): Promise<Compar
   const seen = { moving: 0, proved: 0, holding: 0 };
   let judge: Judge | undefined;
   for (const strategy of ['auto' as const, ...others]) {
-    const { plan, rejected } = await solve(
+    const { plan, rejected } = await solveCold(
       snapshot,
       { ...options, strategy, ...(i % DEFAULT_WORK_EVERY > 0 && { workLimit: SHORT_WORK }) },
       engine,

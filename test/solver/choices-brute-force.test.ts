@@ -5,13 +5,13 @@ import { LATENCY_MODES, type Options, resolveOptions } from '../../src/model/opt
 import type { Plan } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
-import { solve } from '../../src/solver/solve.ts';
 import { drawnChoices, drawnTypes, withGroupLimit, withSpot } from '../generate/choices.ts';
 import { random } from '../generate/random.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { type Reached, reachable } from './brute-force.ts';
 import { valuesOf } from './brute-force-compare.ts';
 import { tightSnapshot } from './brute-force-tight.ts';
+import { solveCold } from './cold-start.ts';
 
 const isLong = process.env['RESTOW_LONG'] === '1';
 const STRATEGIES = ['exact', 'ilp', 'search', 'heuristic'] as const;
@@ -76,7 +76,7 @@ test('with operator options, no tiny plan is refuted by brute force or rejected,
     if (free.some((one) => isBelow(one, best))) tally.binding++;
     if (choices.drain && best[0] > 0n) tally.unmet++;
     for (const strategy of STRATEGIES) {
-      const { plan, rejected } = await solve(snapshot, { ...options, strategy }, engine, 'test');
+      const { plan, rejected } = await solveCold(snapshot, { ...options, strategy }, engine, 'test');
       if (strategy === 'exact' && plan.status === 'optimal') tally.proved++;
       for (const fault of [...rejected.map(({ message }) => message), ...refuted(plan, best, all)])
         faults.push(`${i} ${strategy} ${JSON.stringify(options)}: ${fault}`);
@@ -126,7 +126,7 @@ test.each(['types', 'capacity'])(
       const best = all.reduce((a, b) => (isBelow(b, a) ? b : a));
       if (free.some((one) => isBelow(one, best))) tally.binding++;
       for (const strategy of ['auto', ...STRATEGIES] as const) {
-        const { plan, rejected } = await solve(snapshot, { ...options, strategy }, engine, 'test');
+        const { plan, rejected } = await solveCold(snapshot, { ...options, strategy }, engine, 'test');
         if (strategy === 'auto' && valuesOf(plan, 'value')[0] === best[0]) tally.best++;
         for (const fault of [...rejected.map(({ message }) => message), ...refuted(plan, best, all)])
           faults.push(`${i} ${strategy}: ${fault}`);

@@ -7,6 +7,7 @@ import { oneAtATime } from '../../src/solver/one-at-a-time.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { respelled } from '../model/respelled.ts';
+import { solveCold } from './cold-start.ts';
 import { noEngine, planOf } from './planned.ts';
 
 const { snapshot: hand } = readExample('hand');
@@ -103,7 +104,8 @@ test('an engine that fails costs the proof, not the answer', async () => {
       message: 'RuntimeError: Aborted()',
     }),
   };
-  const plan = await planOf(hand, { strategy: 'ilp' }, broken);
+  expect((await planOf(hand, { strategy: 'ilp' }, broken)).slots).not.toEqual([]);
+  const { plan } = await solveCold(hand, { strategy: 'ilp' }, broken, 'test');
   expect(plan.status).toBe('feasible');
   expect(plan.warnings).toEqual([
     {

@@ -39,7 +39,7 @@ test('a search that is interrupted inside HiGHS gives a plan that its work limit
   let asked = 0;
   const hurried = createEngine(loadHighsNode, () => ++asked > 1);
   const { plan } = await solve(small, { strategy: 'ilp' }, hurried, 'test');
-  expect(plan.stoppedBy).toBe('work-limit');
+  expect(plan.options.workLimit).toBe(plan.work);
   expect(
     (await solve(small, { strategy: 'ilp', workLimit: plan.options.workLimit }, engine, 'test')).plan,
   ).toEqual(plan);

@@ -1,3 +1,4 @@
+import { goalOf } from '../options/goals.ts';
 import type { PlanClaim } from '../plan.ts';
 import { gapOf, parseAmount } from '../score.ts';
 import type { Violation } from '../violation.ts';
@@ -51,7 +52,7 @@ export function claims({ plan, options, recomputed, network, snapshotDigest }: C
           ['unreached'],
         )),
     ...(plan.objective === undefined ? [] : objectiveDifferences(plan.objective, recomputed().objective)),
-    ...statusDifferences(plan, recomputed),
+    ...statusDifferences(plan, goalOf(options) === 'network', recomputed),
     ...(plan.snapshotDigest === undefined || snapshotDigest === undefined
       ? []
       : differences(plan.snapshotDigest, snapshotDigest, ['snapshotDigest'])),
@@ -119,13 +120,18 @@ function boundDifferences(
   return [{ pointer: `${pointer}/gap`, message: `must be ${expected}: (value − bound) / value, rounded up` }];
 }
 
-/** The status `optimal`, a stop by proof, and bounds that equal the values must all hold, or none. */
+/**
+ * The status `optimal`, a stop by proof, and bounds that equal the values must all hold, or none.
+ * @param hasOwnCost set for a policy, whose plan may be unproved although its bill is the least
+ */
 function statusDifferences(
   { status, stoppedBy, objective }: PlanClaim,
+  hasOwnCost: boolean,
   recomputed: () => Recomputed,
 ): Difference[] {
   const optimal = status === undefined ? undefined : status === 'optimal';
   const byProof = stoppedBy === undefined ? undefined : stoppedBy === 'proof';
+  if (hasOwnCost && !optimal && !byProof) return [];
   const proved = objective === undefined ? (optimal ?? byProof) : isProved(objective, recomputed().objective);
   const message = proved
     ? 'does not report optimality, but the bounds prove it'

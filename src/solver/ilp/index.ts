@@ -18,7 +18,7 @@ import {
   solveRelaxed,
   solveSlots,
 } from './iterations.ts';
-import { phasesOf } from './phases.ts';
+import { levelCount, phasesOf } from './phases.ts';
 import { bestOf, decodeState, encodeState, initialState, type State } from './state.ts';
 import { advance, boundsOf } from './stop-rule.ts';
 
@@ -30,9 +30,19 @@ export const ilp: Strategy = {
   step,
 };
 
-/** A checkpoint that starts from a given feasible plan, instead of the heuristic's. */
-export function ilpFrom(problem: Problem, best: Schedule): Uint8Array {
+/**
+ * A checkpoint that starts from a given feasible plan, instead of the heuristic's.
+ * @param isOptimal if the plan is proved in every level, only ties are left to break
+ */
+export function ilpFrom(problem: Problem, best: Schedule, isOptimal = false): Uint8Array {
   const state = { ...initialState(problem), started: true, best: Array.from(best) };
+  const score = evaluate(problem, best);
+  if (isOptimal)
+    Object.assign(state, {
+      phase: levelCount(problem),
+      bounds: levelsOf(problem, score),
+      slots: Math.max(1, score.slots),
+    });
   advance(problem, state);
   return encodeState(state);
 }

@@ -19,7 +19,7 @@ const FIRST_SEARCH_UNITS = 500_000;
 /** That run is also limited per pair of replica and node, because a tiny program is solved faster than the search ends. */
 const UNITS_PER_PLACEMENT = 2000;
 
-/** Takes the plan of the heuristic or the search as the first incumbent, if it beats staying and satisfies the model. */
+/** Takes the plan of the heuristic or the search as the first incumbent, if it beats staying and no model refutes it. */
 export async function findFirstPlan(problem: Problem, state: State, engine: Engine): Promise<number> {
   const [first, units] = hasPlacementCosts(problem)
     ? [search, Math.min(FIRST_SEARCH_UNITS, UNITS_PER_PLACEMENT * problem.movableReplicas * problem.nodes)]
@@ -28,7 +28,7 @@ export async function findFirstPlan(problem: Problem, state: State, engine: Engi
   const { slots } = evaluate(problem, best);
   const spec = { phase: phasesOf(problem)[0], kept: [], nonZeros: MOST_NON_ZEROS };
   const model = slots > 0 ? unlessTooLarge(() => slotModel(problem, spec, slots, [best])) : null;
-  if (model?.point(best)) takeIfBetter(problem, state, best);
+  if (model ? model.point(best) : slots > 0) takeIfBetter(problem, state, best);
   state.started = true;
   return work;
 }

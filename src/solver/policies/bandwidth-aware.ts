@@ -1,7 +1,7 @@
-import { hottestFirst, neighboursOf, transferTimesOf } from './cluster.ts';
+import { neighboursOf, transferTimesOf } from './cluster.ts';
+import { descent } from './descent.ts';
 import { Links } from './links.ts';
 import type { Policy } from './policy.ts';
-import { sweep } from './sweep.ts';
 
 /**
  * Policy 3 of the iDynamics paper: keeps heavy traffic on one node or on fast links. A call costs traffic / bandwidth.
@@ -13,10 +13,6 @@ export const bandwidthAware: Policy = {
     'Policy 3 of iDynamics: places workloads that exchange heavy traffic on the same nodes, or on nodes with high bandwidth between them. May increase cost.',
   on: (problem) => {
     const links = new Links(problem, neighboursOf(problem), transferTimesOf(problem));
-    const workloads = hottestFirst(problem);
-    return {
-      cost: (placement) => links.total(placement),
-      improve: (placement) => sweep(placement, links, workloads),
-    };
+    return descent(problem, links);
   },
 };

@@ -1,7 +1,7 @@
-import { apart, hottestFirst, neighboursOf } from './cluster.ts';
+import { apart, neighboursOf } from './cluster.ts';
+import { descent } from './descent.ts';
 import { Links } from './links.ts';
 import type { Policy } from './policy.ts';
-import { sweep } from './sweep.ts';
 
 /**
  * Policy 1 of the iDynamics paper: greedily maximizes its equation (3), a replica's traffic with others on the same
@@ -14,10 +14,6 @@ export const callGraphAware: Policy = {
   on: (problem) => {
     // Maximizing the traffic within nodes is the same as minimizing that between them.
     const links = new Links(problem, neighboursOf(problem), apart(problem));
-    const workloads = hottestFirst(problem);
-    return {
-      cost: (placement) => links.total(placement),
-      improve: (placement) => sweep(placement, links, workloads),
-    };
+    return descent(problem, links);
   },
 };

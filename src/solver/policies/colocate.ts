@@ -32,6 +32,7 @@ export function colocate(placement: Placement, links: Links, workloads: readonly
     .sort((a, b) => b.cost - a.cost)
     .slice(0, MAX_REPLICAS);
   for (const { workload, from } of replicas) {
+    if (placement.isSpent) break;
     if (placement.count(workload, from) === 0) continue;
     const found = cheapestNodes(placement, links, workload, from).some((to) =>
       moveWithPartners(placement, links, { workload, from, to }),
@@ -44,6 +45,7 @@ export function colocate(placement: Placement, links: Links, workloads: readonly
 /** The other nodes where the replica costs least. Ties go to the most free capacity in the first resource. */
 function cheapestNodes(placement: Placement, links: Links, workload: number, from: number): number[] {
   const costs = links.everywhere(placement, workload);
+  placement.work += costs.length / 4;
   const free = (node: number) => placement.roomLeft(node, 0);
   const nodes = Array.from(costs.keys()).filter((node) => node !== from);
   return nodes.sort((a, b) => costs[a] - costs[b] || free(b) - free(a) || a - b).slice(0, MAX_TARGETS);
@@ -100,6 +102,7 @@ function evictCheapest(
   for (const workload of placement.workloadsOn(from)) {
     if (together.has(workload)) continue;
     const costs = links.everywhere(placement, workload);
+    placement.work += 1 + costs.length / 100;
     for (let to = 0; to < costs.length; to++) {
       const cost = costs[to] - costs[from];
       if (to === from || (best && cost >= best.cost) || !placement.fits(workload, to)) continue;

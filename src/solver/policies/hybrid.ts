@@ -1,10 +1,10 @@
-import { delaysOf, hottestFirst, neighboursOf } from './cluster.ts';
+import { delaysOf, neighboursOf } from './cluster.ts';
 import { colocate } from './colocate.ts';
+import { descent } from './descent.ts';
 import { Links } from './links.ts';
 import { perturb } from './perturb.ts';
-import { leastProgress, type Policy } from './policy.ts';
+import type { Policy } from './policy.ts';
 import { swap } from './swap.ts';
-import { sweep } from './sweep.ts';
 
 /** Policy 4 of the iDynamics paper: a local search on its equation (4), Σ traffic × delay. */
 export const hybrid: Policy = {
@@ -14,17 +14,10 @@ export const hybrid: Policy = {
   weighsDelay: true,
   on: (problem) => {
     const links = new Links(problem, neighboursOf(problem), delaysOf(problem));
-    const workloads = hottestFirst(problem);
-    return {
-      cost: (placement) => links.total(placement),
-      // Variable neighbourhood descent: the cheap neighbourhoods go first, and the others only if those save too
-      // little.
-      improve: (placement) => {
-        const goal = links.total(placement) * (1 - leastProgress(problem));
-        return [sweep, swap, colocate, perturb].some(
-          (neighbourhood) => neighbourhood(placement, links, workloads) && links.total(placement) <= goal,
-        );
-      },
-    };
+    return descent(problem, links, [
+      { search: swap, batches: (workloads) => workloads.map((workload) => [workload]) },
+      { search: colocate },
+      { search: perturb },
+    ]);
   },
 };

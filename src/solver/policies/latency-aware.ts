@@ -1,7 +1,7 @@
-import { delaysOf, hottestFirst, neighboursOf } from './cluster.ts';
+import { delaysOf, neighboursOf } from './cluster.ts';
+import { descent } from './descent.ts';
 import { Links } from './links.ts';
 import type { Policy } from './policy.ts';
-import { sweep } from './sweep.ts';
 
 /**
  * Policy 2 of the iDynamics paper: minimizes the delay between callers and callees. A request waits for every call,
@@ -32,10 +32,6 @@ export const latencyAware: Policy = {
       }),
       delaysOf(problem),
     );
-    const workloads = hottestFirst(problem);
-    return {
-      cost: (placement) => links.total(placement),
-      improve: (placement) => sweep(placement, links, workloads),
-    };
+    return descent(problem, links);
   },
 };

@@ -51,6 +51,7 @@ export class Placement {
   readonly changes: Int32Array;
   /** The work units spent so far. */
   work = 0;
+  #workLimit = Number.POSITIVE_INFINITY;
 
   /**
    * @param moved the moves of earlier rounds
@@ -72,6 +73,23 @@ export class Placement {
       this.#count(groupWorkload[group], groupNode[group], -count);
       this.#count(groupWorkload[group], target, count);
     }
+  }
+
+  /** Runs a search that ends once `isSpent`, which is after this many work units at the latest. */
+  within<Result>(units: number, search: () => Result): Result {
+    const outer = this.#workLimit;
+    this.#workLimit = Math.min(outer, this.work + units);
+    const result = search();
+    this.#workLimit = outer;
+    return result;
+  }
+
+  get workLeft(): number {
+    return this.#workLimit - this.work;
+  }
+
+  get isSpent(): boolean {
+    return this.workLeft <= 0;
   }
 
   /** Nodes that host replicas of a workload, sorted. */
@@ -111,6 +129,30 @@ export class Placement {
     for (let k = 0; k < resources; k++) {
       const amount = demand[workload * resources + k];
       if (amount > 0 && this.roomLeft(node, k) < amount) return false;
+    }
+    return true;
+  }
+
+  /** A quick test before a swap. It is false only if the replica lacks room whichever replica of `leaving` goes. */
+  mayFitInstead(workload: number, leaving: number, node: number): boolean {
+    const { resources, demand, release, groupStart, groupNode } = this.problem;
+    this.work += 0.05;
+    for (let k = 0; k < resources; k++) {
+      const amount = demand[workload * resources + k];
+      let freed = demand[leaving * resources + k];
+      if (release) {
+        const end = groupStart[leaving + 1];
+        // A replica that returns to its node takes its own requests again, which may be the smaller ones.
+        if (groupNode[lowerBound(groupNode, node, groupStart[workload], groupStart[workload + 1])] === node)
+          return true;
+        for (
+          let g = lowerBound(groupNode, node, groupStart[leaving], end);
+          g < end && groupNode[g] === node;
+          g++
+        )
+          freed = Math.max(freed, release[g * resources + k]);
+      }
+      if (amount > 0 && amount > this.roomLeft(node, k) + freed) return false;
     }
     return true;
   }

@@ -1,13 +1,15 @@
 /**
- * Runs a policy as a strategy. An iteration is one round of the policy's local search.
+ * Runs a policy as a strategy. An iteration is one round of the policy's local search, or a part of a long one.
  *
  * Once the policy has converged, the scheduler (`scheduler.ts`) orders the moves to its placement. Targets that cannot
  * be reached are forbidden, and the policy continues from the placement that was reached. This repeats until all moves
  * are scheduled, at most MAX_PASSES times. A plan that does not lower the policy's cost is dropped, and one that breaks
  * the reserve is cut down.
  */
+
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { leftToMove } from '../../model/replicas/left-to-move.ts';
+import { decode, encode } from '../codec.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import type { Missing } from './pending-moves.ts';
@@ -21,94 +23,145 @@ import { triggeredAim } from './triggered.ts';
 export function policyStrategy(policy: Policy): Strategy {
   const { name, summary, on } = policy;
   const aims = new WeakMap<Problem, Aim>();
+  const aimOf = (problem: Problem): Aim => {
+    const aim =
+      aims.get(problem) ?? (problem.trigger ? triggeredAim(problem, problem.trigger, policy) : on(problem));
+    aims.set(problem, aim);
+    return aim;
+  };
   return {
     name,
     summary,
-    start: () => encode({ tries: 0, closed: [], rows: EMPTY_SCHEDULE }),
-    step: (problem, bytes, work) => {
-      const aim =
-        aims.get(problem) ?? (problem.trigger ? triggeredAim(problem, problem.trigger, policy) : on(problem));
-      aims.set(problem, aim);
-      return Promise.resolve(step(problem, aim, decode(bytes), work));
-    },
+    ownCost: (problem, schedule) => aimOf(problem).cost(new Placement(problem, schedule)),
+    start: () => encode({ tries: 0, closed: [], rows: EMPTY_SCHEDULE } satisfies State),
+    step: (problem, bytes, work) =>
+      Promise.resolve(new PolicyRun(problem, aimOf(problem), decode(bytes)).step(work)),
   };
 }
+
+type Answer = Pick<Scheduled, 'schedule' | 'missing'> & { isCut: boolean };
 
 interface State {
   /** The times that the scheduler has run on a converged placement. */
   tries: number;
   /** The targets that the scheduler could not reach, as workload * nodes + node. */
   closed: number[];
-  /** The policy's current placement, as moves from the start. */
+  /** The policy's placement after its last whole round, as moves from the start. */
   rows: Schedule;
+  /** A paused round: its placement, where it goes on, and the cost that it must reach. */
+  round?: { rows: Schedule; next: number; goal: number } | undefined;
+  /** The best answer at any pause so far, or the final one. */
+  answer?: Answer;
+  /** Set once the schedule is final: the work units spent on listing the moves that it lacks. */
+  listing?: number;
 }
 
 const MAX_PASSES = 4;
+/** The work units after which the list of unscheduled moves gets no further round. */
+const MOST_LISTING_WORK = 200_000;
 
-function step(problem: Problem, aim: Aim, before: State, work: number): StepResult {
-  const state = { ...before };
-  const costOf = (rows: Schedule) => aim.cost(new Placement(problem, rows));
-  const ceiling = costOf(EMPTY_SCHEDULE) - (aim.leastGain ?? 0);
-  const scheduleMoves = () => {
-    const reached = scheduleTo(problem, new Placement(problem, state.rows).wanted());
-    return costOf(reached.schedule) < ceiling ? reached : { ...reached, schedule: EMPTY_SCHEDULE };
-  };
-  let spent = 0;
-  const resultOf = (
-    reached: Scheduled,
-    missingAfter: (schedule: Schedule) => readonly Missing[],
-  ): StepResult => {
-    const { schedule: part, work: cutting } = cutToReserve(problem, aim, reached.schedule);
-    const schedule = part === reached.schedule || costOf(part) < ceiling ? part : EMPTY_SCHEDULE;
-    const isCut = schedule !== reached.schedule && costOf(schedule) > costOf(reached.schedule);
-    const missing = isCut ? cutMoves(problem, aim, schedule, reached.schedule) : missingAfter(schedule);
-    const result = arrived(problem, encode(state), { ...reached, schedule, missing }, spent + cutting);
-    return isCut ? { ...result, binding: ['reserve'] } : result;
-  };
-  while (spent < work) {
-    const round = runRound(problem, aim, state.rows, state.closed);
-    spent += round.work;
-    if (round.rows) {
-      state.rows = round.rows;
-      continue;
+class PolicyRun {
+  readonly #problem: Problem;
+  readonly #aim: Aim;
+  readonly #state: State;
+  /** A plan must cost less than this. */
+  readonly #ceiling: number;
+  #spent = 0;
+
+  constructor(problem: Problem, aim: Aim, state: State) {
+    this.#problem = problem;
+    this.#aim = aim;
+    this.#state = state;
+    this.#ceiling = this.#costOf(EMPTY_SCHEDULE) - (aim.leastGain ?? 0);
+  }
+
+  step(work: number): StepResult {
+    const state = this.#state;
+    let done = false;
+    while (!done && this.#spent < work)
+      done =
+        state.answer && state.listing !== undefined
+          ? this.#list(state.answer, state.listing)
+          : this.#search();
+    if (!state.answer || (!done && state.listing === undefined)) {
+      const found = this.#withinReserve(this.#schedule());
+      if (!state.answer || this.#costOf(found.schedule) <= this.#costOf(state.answer.schedule))
+        state.answer = found;
     }
-    const reached = scheduleMoves();
-    spent += reached.work;
+    const result = arrived(this.#problem, encode(state), { ...state.answer, work: 0 }, this.#spent);
+    return { ...result, done, binding: state.answer.isCut ? ['reserve'] : [] };
+  }
+
+  /** @returns whether the run is over */
+  #search(): boolean {
+    const state = this.#state;
+    if (this.#improve()) return false;
+    const reached = this.#schedule();
+    const closed = reached.missing.map(({ workload, to }) => workload * this.#problem.nodes + to);
+    state.closed = [...new Set([...state.closed, ...closed])];
     state.tries += 1;
     state.rows = reached.schedule;
-    if (reached.missing.length === 0 || state.tries === MAX_PASSES) {
-      const isComplete = state.closed.length + reached.missing.length === 0;
-      return resultOf(reached, (schedule) => (isComplete ? [] : unscheduledMoves(problem, aim, schedule)));
-    }
-    const closed = reached.missing.map(({ workload, to }) => workload * problem.nodes + to);
-    state.closed = [...new Set([...state.closed, ...closed])];
+    if (closed.length > 0 && state.tries < MAX_PASSES) return false;
+    state.answer = this.#withinReserve(reached);
+    if (state.answer.isCut || state.closed.length === 0) return true;
+    Object.assign(state, { listing: 0, closed: [], rows: state.answer.schedule });
+    return false;
   }
-  const reached = scheduleMoves();
-  spent += reached.work;
-  return { ...resultOf(reached, () => reached.missing), done: false };
-}
 
-/**
- * Runs one round on a placement that is rebuilt from the rows. The result thus depends on the placement alone, and the
- * policy finds nothing to improve in its own applied plan.
- * @returns the new rows, or none if the round saved too little
- */
-function runRound(problem: Problem, aim: Aim, rows: Schedule, closed: readonly number[]) {
-  const placement = new Placement(problem, rows, closed);
-  const cost = aim.cost(placement);
-  const isBetter =
-    cost > 0 && aim.improve(placement) && aim.cost(placement) <= cost * (1 - leastProgress(problem));
-  return {
-    rows: isBetter ? placement.moved() : undefined,
-    work: Math.ceil(placement.work) + problem.groups,
-  };
-}
+  /**
+   * Looks for the moves that the policy would still make after the schedule, if no target were forbidden.
+   * @returns whether the run is over
+   */
+  #list(answer: Answer, listed: number): boolean {
+    const [state, before] = [this.#state, this.#spent];
+    const goesOn = this.#improve();
+    state.listing = listed + this.#spent - before;
+    if (state.round || (goesOn && state.listing < MOST_LISTING_WORK)) return false;
+    state.answer = { ...answer, missing: movesBetween(this.#problem, answer.schedule, state.rows) };
+    return true;
+  }
 
-/** The moves that the policy would still make after the schedule, if no target were forbidden. */
-function unscheduledMoves(problem: Problem, aim: Aim, schedule: Schedule): Missing[] {
-  let rows = schedule;
-  for (let next: Schedule | undefined = rows; next; next = runRound(problem, aim, rows, []).rows) rows = next;
-  return movesBetween(problem, schedule, rows);
+  /**
+   * Runs a part of a round on a placement that is rebuilt from the rows. The result thus depends on the state alone.
+   * @returns false after a round that saved too little, which is discarded
+   */
+  #improve(): boolean {
+    const [problem, aim, state] = [this.#problem, this.#aim, this.#state];
+    const placement = new Placement(problem, (state.round ?? state).rows, state.closed);
+    const goal = state.round?.goal ?? aim.cost(placement) * (1 - leastProgress(problem));
+    const next = goal > 0 ? aim.resume?.(placement, state.round?.next ?? 0, goal) : undefined;
+    state.round = next === undefined ? undefined : { rows: placement.moved(), next, goal };
+    const hasEnded = goal > 0 && (aim.resume ? !state.round : aim.improve(placement));
+    const isBetter = hasEnded && aim.cost(placement) <= goal;
+    if (isBetter) state.rows = placement.moved();
+    this.#spent += Math.ceil(placement.work) + problem.groups;
+    return isBetter || state.round !== undefined;
+  }
+
+  #schedule(): Scheduled {
+    const { rows } = this.#state.round ?? this.#state;
+    const reached = scheduleTo(this.#problem, new Placement(this.#problem, rows).wanted());
+    this.#spent += reached.work;
+    return this.#costOf(reached.schedule) < this.#ceiling
+      ? reached
+      : { ...reached, schedule: EMPTY_SCHEDULE };
+  }
+
+  #withinReserve({ schedule: whole, missing }: Scheduled): Answer {
+    const { schedule: part, work } = cutToReserve(this.#problem, this.#aim, whole);
+    this.#spent += work;
+    const schedule = part === whole || this.#costOf(part) < this.#ceiling ? part : EMPTY_SCHEDULE;
+    const isCut = schedule !== whole && this.#costOf(schedule) > this.#costOf(whole);
+    return {
+      schedule,
+      isCut,
+      missing: isCut ? cutMoves(this.#problem, this.#aim, schedule, whole) : missing,
+    };
+  }
+
+  #costOf(rows: Schedule): number {
+    return this.#aim.cost(new Placement(this.#problem, rows));
+  }
 }
 
 /** The moves of the whole plan that would still lower the cost after its part, which may use other nodes. */
@@ -131,19 +184,4 @@ function movesBetween(problem: Problem, schedule: Schedule, rows: Schedule): Mis
       ...move,
     }));
   }).flat();
-}
-
-/** All values are integers, stored as doubles. */
-function encode({ tries, closed, rows }: State): Uint8Array {
-  return new Uint8Array(Float64Array.from([tries, closed.length, ...closed, ...rows]).buffer);
-}
-
-function decode(state: Uint8Array): State {
-  // Typed arrays need aligned bytes, and stored bytes may not be aligned, so they are copied.
-  const [tries, count, ...rest] = new Float64Array(state.slice().buffer);
-  return {
-    tries,
-    closed: rest.slice(0, count),
-    rows: Int32Array.from(rest.slice(count)),
-  };
 }

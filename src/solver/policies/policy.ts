@@ -36,4 +36,28 @@ export interface Aim {
    * @returns whether any replica moved
    */
   improve(placement: Placement): boolean;
+  /**
+   * Runs a part of a round, so that the search can pause within a long one. Default: `improve` is the only part.
+   * @param from 0, or what the previous part returned
+   * @param goal the cost at which the round has saved enough
+   * @returns where the round goes on; undefined at its end
+   */
+  resume?(placement: Placement, from: number, goal: number): number | undefined;
+}
+
+/** Completes an aim whose rounds can pause. */
+export function resumableAim(
+  problem: Problem,
+  aim: Omit<Aim, 'improve'> & Required<Pick<Aim, 'resume'>>,
+): Aim {
+  return {
+    ...aim,
+    improve: (placement) => {
+      const mark = placement.mark();
+      const goal = aim.cost(placement) * (1 - leastProgress(problem));
+      for (let next: number | undefined = 0; next !== undefined && !placement.isSpent; )
+        next = aim.resume(placement, next, goal);
+      return placement.mark() > mark;
+    },
+  };
 }

@@ -15,6 +15,7 @@ export function swap(placement: Placement, links: Links, workloads: readonly num
   for (const workload of workloads) {
     const costs = links.everywhere(placement, workload);
     for (const from of [...placement.nodesOf(workload)]) {
+      if (placement.isSpent) return isBetter;
       for (const to of cheaperNodes(placement, costs, {
         workload,
         from,
@@ -42,7 +43,8 @@ function trySwap(
   gain: number,
 ): boolean {
   for (const other of [...placement.workloadsOn(to)]) {
-    if (other === workload) continue;
+    if (other === workload || !placement.mayFitInstead(workload, other, to)) continue;
+    if (!placement.mayFitInstead(other, workload, from)) continue;
     const [here, there] = [links.at(placement, other, to), links.at(placement, other, from)];
     // Each gain assumed that the other replica stays, so the cost of their own calls is corrected.
     const correction =

@@ -24,6 +24,7 @@ export function sweep(placement: Placement, links: Links, workloads: readonly nu
   for (let waiting = new Set(workloads); waiting.size > 0; ) {
     const again = new Set<number>();
     for (const workload of waiting) {
+      if (placement.isSpent) return isBetter;
       const left = visitsLeft.get(workload) ?? 0;
       if (left === 0 || !relocate(placement, links, workload)) continue;
       visitsLeft.set(workload, left - 1);
@@ -43,13 +44,21 @@ interface Gain extends Step {
 function steepest(placement: Placement, links: Links, workloads: readonly number[]): boolean {
   const steps = new Map<number, Gain>();
   const evaluate = (workload: number) => {
+    if (placement.isSpent) return;
     const step = bestStep(placement, links, workload);
     if (step) steps.set(workload, step);
     else steps.delete(workload);
   };
-  for (const workload of workloads) evaluate(workload);
+  placement.within(placement.workLeft / 2, () => {
+    for (const workload of workloads) evaluate(workload);
+  });
   let isBetter = false;
-  for (let left = placement.problem.maxMoves * MAX_VISITS; left > 0 && steps.size > 0; left--) {
+  for (
+    let left = placement.problem.maxMoves * MAX_VISITS;
+    left > 0 && steps.size > 0 && !placement.isSpent;
+    left--
+  ) {
+    placement.work += steps.size / 100;
     let [best] = steps.values();
     for (const step of steps.values()) if (step.gain > best.gain) best = step;
     const { workload, from, to } = best;
@@ -68,6 +77,7 @@ function bestStep(placement: Placement, links: Links, workload: number): Gain | 
   const costs = links.everywhere(placement, workload);
   let best: Gain | undefined;
   for (const from of [...placement.nodesOf(workload)].sort((a, b) => costs[b] - costs[a] || a - b)) {
+    if (placement.isSpent) break;
     for (const to of cheaperNodes(placement, costs, { workload, from, isFull: false })) {
       const gain = costs[from] - costs[to];
       if (best && gain <= best.gain) break;
@@ -90,6 +100,7 @@ function relocate(placement: Placement, links: Links, workload: number): boolean
   let hasMoved = false;
   // The most expensive replicas move first.
   for (const from of [...placement.nodesOf(workload)].sort((a, b) => costs[b] - costs[a] || a - b)) {
+    if (placement.isSpent) break;
     const targets = cheaperNodes(placement, costs, {
       workload,
       from,

@@ -1,7 +1,7 @@
-import { delaysOf, hottestFirst, neighboursOf } from './cluster.ts';
+import { delaysOf, neighboursOf } from './cluster.ts';
+import { descent } from './descent.ts';
 import { Links } from './links.ts';
 import type { Policy } from './policy.ts';
-import { sweep } from './sweep.ts';
 
 /**
  * A starting point to copy. A policy whose cost is call weights times distances between nodes needs only its own
@@ -14,11 +14,6 @@ export const template: Policy = {
   on: (problem) => {
     // This runs once per problem, so precompute here whatever does not depend on the placement.
     const links = new Links(problem, neighboursOf(problem), delaysOf(problem));
-    const workloads = hottestFirst(problem);
-    return {
-      // The cost to minimize, and one round of moves that lower it.
-      cost: (placement) => links.total(placement),
-      improve: (placement) => sweep(placement, links, workloads),
-    };
+    return descent(problem, links);
   },
 };

@@ -4,10 +4,11 @@ import type { TargetCall, Trigger } from '../../model/problem/trigger.ts';
 import type { Problem } from '../../model/problem.ts';
 import { delaysOf, hottestFirst, neighboursOf, shareToMove } from './cluster.ts';
 import { colocate } from './colocate.ts';
+import { VISIT_WORK } from './descent.ts';
 import { centresOf, gather } from './gather.ts';
 import { type Distances, Links } from './links.ts';
 import { Placement, reversed, stepsOf } from './placement.ts';
-import type { Aim, Policy } from './policy.ts';
+import { type Aim, type Policy, resumableAim } from './policy.ts';
 import { LEAST_GAIN, sweep } from './sweep.ts';
 
 type Cost = Aim['cost'];
@@ -17,7 +18,7 @@ type Search = (placement: Placement) => unknown;
 const BYSTANDER = 0.001;
 /** A move must gain this share of what the plan's moves gain on average. */
 const LEAST_SHARE = 0.1;
-/** The work units after which a round starts no further search. */
+/** The work units after which a round takes its best search so far, or pauses if none has gained. */
 const ROUND_WORK = 1_000_000;
 
 /** Only the calls below the missed targets count, and no target may wait longer for the network than it does today. */
@@ -37,19 +38,23 @@ export function triggeredAim(problem: Problem, trigger: Trigger, policy: Policy)
     return rise > 0 ? startCost * (2 + rise) : own(placement);
   };
   const play = (placement: Placement, search: Search): void => {
-    search(placement);
-    dropSmallGains(placement, cost, startCost);
+    placement.within(VISIT_WORK, () => search(placement));
+    placement.within(VISIT_WORK, () => dropSmallGains(placement, cost, startCost));
   };
-  return {
+  return resumableAim(problem, {
     cost,
     leastGain: policy.weighsDelay ? trigger.leastGain * shareToMove(problem) : 0,
-    improve: (placement) => {
+    resume: (placement, from) => {
+      const pause = placement.work + ROUND_WORK;
       let best: { search?: Search; cost: number; movesLeft: number } = {
         cost: cost(placement),
         movesLeft: placement.movesLeft,
       };
-      for (const search of searches(placement)) {
-        if (best.search && placement.work > ROUND_WORK) break;
+      for (const [next, search] of [...searches(placement).entries()].slice(from)) {
+        if (placement.work > pause && next > from) {
+          if (best.search) break;
+          return next;
+        }
         const mark = placement.mark();
         play(placement, search);
         const found = { search, cost: cost(placement), movesLeft: placement.movesLeft };
@@ -57,9 +62,9 @@ export function triggeredAim(problem: Problem, trigger: Trigger, policy: Policy)
         placement.rollBack(mark);
       }
       if (best.search) play(placement, best.search);
-      return best.search !== undefined;
+      return undefined;
     },
-  };
+  });
 }
 
 interface Objective {
@@ -143,6 +148,7 @@ function dropSmallGains(placement: Placement, cost: Cost, startCost: number): vo
     hasDropped = false;
     const steps = stepsOf(placement.problem, placement.moved());
     for (const back of steps.map(reversed)) {
+      if (placement.isSpent) return;
       // While a target is slower than today, only the moves that cause it go.
       const allowed = now > startCost ? -LEAST_GAIN * now : (LEAST_SHARE * (startCost - now)) / steps.length;
       const without = placement.costAfter(back, cost);

@@ -40,7 +40,7 @@ test('a limit that stays missed is named, with a strategy that meets it', async 
 test.each([
   [['examples/hand/snapshot.json', '--strategy', 'heuristic'], 'never revises a move'],
   [['examples/hand/snapshot.json', '--strategy', 'ilp', '--work-limit', '1'], 'it reached the work limit'],
-  [['examples/bill/dump.json', '--strategy', 'ilp'], 'it searches without the reserve'],
+  [['examples/bill/dump.json', '--strategy', 'exact'], 'it searches without the reserve'],
 ])('%j says why it stopped, and suggests auto', async (args, why) => {
   const { text } = await restow('plan', ...args, '--steps', 'none');
   expect(text).toContain(why);
