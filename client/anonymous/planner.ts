@@ -95,7 +95,10 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
       ],
     ];
   });
-  const { pools, openable, from } = options as Pick<ResolvedOptions, 'pools' | 'openable' | 'from'>;
+  const { pools, openable, from, target } = options as Pick<
+    ResolvedOptions,
+    'target' | 'pools' | 'openable' | 'from'
+  >;
   const node = nodeRenamer(openable, rename);
   return {
     ...options,
@@ -112,6 +115,12 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
         emptied: from.emptied?.map(node),
         spare: from.spare?.map(node),
       },
+    }),
+    ...(target && {
+      target: target.map(({ workload, nodes }) => ({
+        workload: renamedWorkload(rename, workload),
+        nodes: Object.fromEntries(Object.entries(nodes).map(([name, count]) => [node(name), count])),
+      })),
     }),
     ...(pools && {
       pools: pools

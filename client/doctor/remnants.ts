@@ -1,3 +1,4 @@
+import { SURGE } from '../../src/kubernetes/pins/annotations.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { remnantsOf, titlesOf } from '../execute/observe/remnants.ts';
 import type { Finding } from './finding.ts';
@@ -5,16 +6,20 @@ import type { Server } from './server.ts';
 
 /** Finds leftovers of a run whose ConfigMap is gone. Without permission to read runs, it finds none. */
 export function remnants({ run, denied }: Pick<Server, 'run' | 'denied'>, collected: Collected): Finding[] {
-  const objects = titlesOf(remnantsOf(collected));
+  const found = remnantsOf(collected);
+  const objects = titlesOf(found);
+  const claims = found.deployments.filter(({ metadata }) => metadata?.annotations?.[SURGE] === undefined);
+  const areClaims = claims.length === objects.length;
   const isKnown = !denied.some(({ resource, name }) => resource === 'configmaps' && name === undefined);
   if (run !== undefined || !isKnown || objects.length === 0) return [];
   return [
     {
-      severity: 'error',
+      severity: areClaims ? 'warning' : 'error',
       code: 'remnants',
       objects,
-      reason:
-        'A run that no longer exists left changes behind: Deployments have extra replicas, or nodes are cordoned',
+      reason: areClaims
+        ? 'An earlier run still manages spec.replicas, so a server-side apply such as `helm upgrade` may conflict'
+        : 'A run that no longer exists left changes behind: Deployments have extra replicas, or nodes are cordoned',
       remedy: 'Run `kubectl restow abort` to undo the changes',
     },
   ];

@@ -5,6 +5,7 @@ import { evacuatedNodes } from '../../src/model/options/node-choice.ts';
 import { withoutPlaceholders } from '../../src/model/options/placeholders.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
+import { CROSSES_BORDER, crossingWarnings, crossingWorkloads } from '../../src/model/scheduling/borders.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import type { PolicyPin } from '../../src/model/warnings/assumptions.ts';
 import { heldPods } from '../../src/planning/drain/held-pods.ts';
@@ -17,7 +18,7 @@ import { afterSlots, movesOf } from '../execute/plan/approval.ts';
 import { pinReplicas } from '../execute/plan/capabilities.ts';
 import { placementOf } from '../execute/plan/run-spec.ts';
 import { embedded } from '../planner/embedded.ts';
-import { WAIVERS } from './waivers.ts';
+import { WAIVERS, type Waiver } from './waivers.ts';
 
 export interface DrainPlan {
   /** The evacuation, with the slots of the pods that can move now. */
@@ -67,17 +68,37 @@ export async function planDrain(
   { evictsRest }: DrainPolicy,
   unselected: ReadonlySet<string> = new Set(),
 ): Promise<DrainPlan> {
-  let [relaxed, found] = [request, await planUnder(request, unselected)];
-  for (const { rules, lift } of evictsRest ? WAIVERS : []) {
-    const blocking = found.obstacles.filter(({ cause }) => rules.includes(cause));
-    if (blocking.length === 0) continue;
-    const lifted = lift(relaxed, blocking, found.plan);
-    const other = await planUnder(lifted, unselected);
-    // A quick trial found the obstacles, and may blame a limit that the solver can keep.
-    if (rules.includes('latency') && other.rest.size >= found.rest.size) continue;
-    [relaxed, found] = [lifted, { ...other, waived: [...(found.waived ?? []), ...blocking] }];
+  const strict = await planUnder(request, unselected);
+  if (!evictsRest || strict.rest.size === 0) return strict;
+  const { plan, obstacles } = strict;
+  const held = new Set(
+    heldPods(request.snapshot, plan.options, plan.options.drain?.nodes ?? []).map(({ pod }) => pod),
+  );
+  if (strict.rest.isSubsetOf(held)) return strict;
+  const blocking = ({ rules }: Waiver): Obstacle[] => obstacles.filter(({ cause }) => rules.includes(cause));
+  const without = (waivers: readonly Waiver[]): Promise<DrainPlan> =>
+    planUnder(
+      waivers.reduce((sum, each) => each.lift(sum, blocking(each), plan), request),
+      unselected,
+    );
+  let lifted = WAIVERS.filter((each) => each.applies?.(request, plan) ?? blocking(each).length > 0);
+  let found = lifted.length > 0 ? await without(lifted) : strict;
+  if (found.rest.size >= strict.rest.size) return strict;
+  // Several limits may block one pod, so all give way first. Each returns if as many pods still move.
+  for (const waiver of lifted.toReversed()) {
+    const fewer = lifted.filter((each) => each !== waiver);
+    const other = fewer.length > 0 ? await without(fewer) : strict;
+    if (other.rest.size <= found.rest.size) [lifted, found] = [fewer, other];
   }
-  return found;
+  const freed = [...strict.rest.difference(found.rest)];
+  // The subjects of a limit on the whole plan name no pod.
+  const waived = lifted.flatMap((each) => {
+    const known = blocking(each).filter(({ subjects }) => subjects.some((name) => name.includes('/')));
+    return known.length > 0
+      ? known
+      : { cause: each.rules[0], subjects: freed, reason: 'An eviction would ignore it.' };
+  });
+  return { ...found, waived };
 }
 
 async function planUnder(whole: PlanRequest, unselected: ReadonlySet<string>): Promise<DrainPlan> {
@@ -98,7 +119,12 @@ async function planUnder(whole: PlanRequest, unselected: ReadonlySet<string>): P
   const held = heldPods(snapshot, plan.options, nodes);
   const stranded = [...rest.difference(new Set(held.map(({ pod }) => pod)))];
   const isTemporary = ({ cause }: { cause: string }): boolean => TEMPORARY_PINS.has(cause);
-  const partial = { plan: { ...plan, slots }, rest };
+  const crossings = crossingWarnings(snapshot, crossingWorkloads(snapshot, movesOf(slots)));
+  const warnings = [
+    ...plan.warnings.filter(({ cause }) => cause !== CROSSES_BORDER),
+    ...crossings.map((each) => ({ ...each, code: 'conversion' as const })),
+  ];
+  const partial = { plan: { ...plan, slots, warnings }, rest };
   // The obstacles come from a quick trial. The solver has the last word on whether the free pods can move.
   if (stranded.length === 0 && held.every(isTemporary))
     return { ...partial, obstacles: obstacles.filter(isTemporary) };

@@ -1,30 +1,60 @@
-/** The rules that give way under `--evict-rest`, because the scheduler would ignore them after an eviction. */
+/** The limits that give way under `--evict-rest`, because the scheduler would ignore them after an eviction. */
 
 import { pathName } from '../../src/model/canonical/paths.ts';
 import { NO_LIMIT } from '../../src/model/options/keep-latency.ts';
+import { ROLES, roleOf } from '../../src/model/options/roles.ts';
+import type { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
-import { refKey } from '../../src/model/snapshot.ts';
+import { peakedResources } from '../../src/model/replicas/peaks.ts';
+import { refKey, type Workload } from '../../src/model/snapshot.ts';
 import type { Obstacle } from '../../src/planning/drain/obstacles.ts';
+import { flagName } from '../../src/planning/settings/flags.ts';
 
-interface Waiver {
+export interface Waiver {
   readonly rules: readonly string[];
+  /** Whether the request has this limit. Default: if it is among the obstacles. */
+  applies?(request: PlanRequest, plan: Plan): unknown;
   lift(request: PlanRequest, blocking: readonly Obstacle[], plan: Plan): PlanRequest;
 }
 
+const OF_OPTIONS = (Object.keys(ROLES) as (keyof Options & keyof Plan['options'])[]).flatMap(
+  (name): Waiver[] => {
+    const { purpose, despiteEviction, off, rule = flagName(name) } = roleOf(name);
+    if ((purpose !== 'limit' && purpose !== 'balance') || despiteEviction) return [];
+    return [
+      {
+        rules: [rule],
+        applies: ({ options }, plan) =>
+          off === undefined ? options[name] !== undefined : plan.options[name],
+        lift: ({ snapshot, options: { [name]: _, ...others } }, __, { options: { keepMajority } }) => ({
+          snapshot,
+          // The default of `keepMajority` follows `keepSpread`.
+          options: {
+            ...others,
+            ...(off !== undefined && { [name]: off }),
+            ...(keepMajority && { keepMajority }),
+          },
+        }),
+      },
+    ];
+  },
+);
+
 /** In the order in which they give way. */
 export const WAIVERS: readonly Waiver[] = [
+  ...OF_OPTIONS,
   {
-    rules: ['keep-spread', 'replica-load', 'reserve'],
-    lift: ({ snapshot, options }, _, { options: { keepMajority } }) => ({
-      snapshot,
-      options: {
-        ...options,
-        keepSpread: false,
-        keepLoad: false,
-        reserve: 'none',
-        ...(keepMajority && { keepMajority }),
-      },
+    rules: ['bandwidth', 'uplink-bandwidth'],
+    applies: ({ snapshot }) => snapshot.bandwidth,
+    lift: ({ snapshot: { bandwidth: _, ...snapshot }, options }) => ({ snapshot, options }),
+  },
+  {
+    rules: ['peak-usage'],
+    applies: ({ snapshot }) => peakedResources(snapshot.workloads).length > 0,
+    lift: ({ snapshot, options }) => ({
+      snapshot: { ...snapshot, workloads: snapshot.workloads.map(withoutPeaks) },
+      options,
     }),
   },
   {
@@ -41,6 +71,13 @@ export const WAIVERS: readonly Waiver[] = [
     },
   },
 ];
+
+function withoutPeaks({ peak: _, replicas, ...workload }: Workload): Workload {
+  return {
+    ...workload,
+    replicas: Array.isArray(replicas) ? replicas.map(({ peak: __, ...replica }) => replica) : replicas,
+  };
+}
 
 /** One warning for each such rule that a move or an eviction may break. */
 export function waiverWarnings(obstacles: readonly Obstacle[]): string[] {

@@ -2,6 +2,7 @@ import { billOf } from '../../src/model/bill/statement.ts';
 import { keepsAllNodes } from '../../src/model/options/goals.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../src/model/options/restarts.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { disruption, perMonth } from '../../src/planning/report/wording.ts';
 import { ofMoved } from '../../src/planning/unprotected.ts';
 import { condensed } from './layout.ts';
@@ -11,7 +12,13 @@ type Slot = { readonly moves: readonly Move[] };
 export type Caution = { readonly code: string; readonly subject: string; readonly message: string };
 
 /** An evacuation shows no amounts, and has named the settings that it leaves out when it was planned. */
-const NOT_OF_EVACUATION: readonly string[] = ['left-out', 'estimated-prices', 'price-estimated', 'no-price'];
+const NOT_OF_EVACUATION: readonly string[] = [
+  'all-pinned',
+  'left-out',
+  'estimated-prices',
+  'price-estimated',
+  'no-price',
+];
 
 /**
  * Describes a plan's changes: which pods move, which nodes are emptied, and the saving.
@@ -22,9 +29,14 @@ export function difference(
   { slots, cost, bill, warnings, options, placement }: Plan,
   remaining: readonly Slot[] = slots,
   cautions: readonly Caution[] = [],
+  evictions = 0,
 ): string {
   const moves = netMoves(remaining.flatMap((slot) => slot.moves));
-  if (moves.length === 0) return 'No pods move\n';
+  // A run may remove empty nodes without a move, and one of them may be meant by a stale name.
+  const stale = warnings.flatMap(({ cause, message }) =>
+    cause === 'stale-names' ? `Warning: ${message}` : [],
+  );
+  if (moves.length === 0) return `${['No pods move', ...stale].join('\n')}\n`;
   const rows = [...Map.groupBy(moves, ({ workload, from, to }) => `${workload} ${from} ${to}`).values()].map(
     (some) => {
       const [{ workload, from, to }] = some;
@@ -38,7 +50,8 @@ export function difference(
   const { saved, savedPercent } = billOf({ cost, bill });
   const { currency } = cost;
   const relevant = warnings.filter(
-    ({ code, cause = code }) => !(options?.evacuate && NOT_OF_EVACUATION.includes(cause)),
+    ({ code, cause = code }) =>
+      cause !== 'stale-names' && !(options?.evacuate && NOT_OF_EVACUATION.includes(cause)),
   );
   return `${[
     ...textTable([
@@ -46,7 +59,7 @@ export function difference(
       ...rows,
     ]),
     '',
-    `Disruption: ${disruptionOf(remaining, options)}`,
+    `Disruption: ${evictions > 0 ? `${counted(moves.length, 'moves')}, and ${counted(evictions, 'pods')} evicted before a replacement runs` : disruptionOf(remaining, options)}`,
     ...(keepsAllNodes(options ?? {})
       ? []
       : [
@@ -55,6 +68,7 @@ export function difference(
         ]),
     ...condensed(cautions).map((text) => `Caution: ${text}`),
     ...condensed(ofMoved(relevant, { placement, slots: remaining })).map((text) => `Warning: ${text}`),
+    ...stale,
   ].join('\n')}\n`;
 }
 

@@ -3,7 +3,7 @@ import { checkRule } from '../model/check/index.ts';
 import { type Options, resolveOptions } from '../model/options.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-import type { Violation } from '../model/violation.ts';
+import type { Rule, Violation } from '../model/violation.ts';
 import type { RunScope } from './run-scope.ts';
 import { confirmedFromStart, type RunStart } from './run-start.ts';
 import { brokenBy, movesOf, type Slots, withCurrentSlots } from './slot-check.ts';
@@ -32,6 +32,23 @@ export function violationsOf({ snapshot, start, options }: RunState, slots: Slot
     ({ rule }) => rule !== 'max-moves' && rule !== 'slot-used',
   );
   return confirmedFromStart(violations, slots, start, options);
+}
+
+const OF_CALLS: readonly Rule[] = ['latency', 'path-latency', 'replica-load'];
+const OF_SPREAD: readonly Rule[] = ['keep-spread', 'keep-majority'];
+
+/**
+ * The limits that the finished moves break by themselves. They hold after whole slots, but not between batches.
+ * @param unmade the other planned moves. Without one, a workload's spread was narrowed by its owner.
+ */
+export function brokenSoFar({ start, options }: RunState, unmade: Slots): Violation[] {
+  const { snapshot, moves } = start();
+  if (moves.length === 0) return [];
+  const halfMoved = new Set(movesOf(unmade).map(({ workload }) => workload));
+  return brokenBy([{ moves }], snapshot, { ...options, latencyIn: 'end' }).filter(
+    ({ rule, subject }) =>
+      OF_CALLS.includes(rule) || (OF_SPREAD.includes(rule) && halfMoved.has(subject.split(' ')[0])),
+  );
 }
 
 /**

@@ -24,9 +24,9 @@ export function withWorkloadFacts(workloads: Workload[], facts: readonly Workloa
   });
 }
 
-/** A pod has its own peak, or that of the pod which it replaced on its node. Any other gets the highest, as a moved one does. */
+/** A pod has its own peak, or that of the pod which it replaced on its node. Any other gets the highest, as a moved one does. A newer peak counts where it is higher. */
 function withPeaks(replicas: PlacedReplica[], measured: readonly Measured[]): PlacedReplica[] {
-  if (measured.length === 0 || replicas.some(({ peak }) => peak)) return replicas;
+  if (measured.length === 0) return replicas;
   const keyOf = ({ name, node }: Measured): string => `${node} ${name}`;
   const running = new Set(replicas.map(keyOf));
   const known = new Map(measured.map((each) => [keyOf(each), each]));
@@ -34,13 +34,17 @@ function withPeaks(replicas: PlacedReplica[], measured: readonly Measured[]): Pl
     measured.filter((each) => !running.has(keyOf(each))),
     ({ node }) => node,
   );
-  const ascending = measured
+  const highest = { peak: highestOf(measured) };
+  return replicas.map((replica) => {
+    const { peak } = known.get(keyOf(replica)) ?? gone.get(replica.node)?.shift() ?? highest;
+    return peak ? { ...replica, peak: highestOf([{ peak }, replica]) } : replica;
+  });
+}
+
+function highestOf(all: readonly Pick<Measured, 'peak'>[]): NonNullable<Measured['peak']> {
+  const ascending = all
     .flatMap(({ peak = {} }) => Object.entries(peak))
     .map(([resource, amount]) => ({ resource, amount, units: resourceUnits(resource, amount) }))
     .sort((a, b) => Number(a.units - b.units));
-  const highest = { peak: Object.fromEntries(ascending.map(({ resource, amount }) => [resource, amount])) };
-  return replicas.map((replica) => {
-    const { peak } = known.get(keyOf(replica)) ?? gone.get(replica.node)?.shift() ?? highest;
-    return peak ? { ...replica, peak } : replica;
-  });
+  return Object.fromEntries(ascending.map(({ resource, amount }) => [resource, amount]));
 }

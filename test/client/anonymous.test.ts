@@ -131,3 +131,12 @@ test('a plan for an anonymized snapshot is accepted directly', async () => {
   expect(await restow('check', file, ...source)).toMatchObject({ code: 0 });
   expect((await restow('verify', file, ...source)).out).toMatch(/compute-a-1 +in use/);
 });
+
+test('a target gets pseudonyms too', async () => {
+  const nodes = ['a', 'b'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 1 } }));
+  const { slots } = await anonymous(embedded).plan({
+    snapshot: { nodes, workloads: [{ name: 'web', requests: { cpu: 1 }, replicas: { a: 1 } }] },
+    options: { strategy: 'target', target: [{ workload: 'web', nodes: { b: 1 } }] },
+  });
+  expect(slots[0].moves).toMatchObject([{ from: 'a', to: 'b' }]);
+});

@@ -46,6 +46,19 @@ export function savingText(
   return `${saving.isEstimated ? 'Estimated saving' : 'Saving'} per hour: ${saving.promised} ${saving.currency} promised, ${result}, with ${nodes}`;
 }
 
+/** What the removal of nodes saves that were empty before the run. Undefined unless each has a price. */
+export function idleSavingText(
+  { saving, idle = [] }: Approval,
+  leaving: readonly string[],
+  verb: 'achieved' | 'expected',
+): string | undefined {
+  const names = idle.filter((name) => leaving.includes(name));
+  const prices = names.flatMap((name) => saving?.idle?.[name] ?? []);
+  if (!saving || names.length === 0 || prices.length < names.length) return undefined;
+  const total = formatMoney(prices.reduce((sum, price) => sum + money(price), 0n));
+  return `${saving.isEstimated ? 'Estimated saving' : 'Saving'} per hour from ${counted(names.length, 'empty nodes')}: ${total} ${saving.currency} ${verb}`;
+}
+
 /** Maps the names of nodes that the run has opened to their names in the plan. */
 export function plannedNames(
   nodes: Iterable<string>,

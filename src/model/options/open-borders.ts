@@ -1,17 +1,13 @@
 import { tryDrain } from '../check/drain-trial.ts';
 import { LIMITS } from '../limits.ts';
 import type { Options } from '../options.ts';
-import { bordersOf, CROSSES_BORDER, withCrossings, withoutBorders } from '../scheduling/borders.ts';
+import { bordersOf, crossingWarnings, withCrossings, withoutBorders } from '../scheduling/borders.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 
 /** Lifts the borders that a target crosses, and those of the workloads that a drain cannot place on their own side. */
 export function withOpenBorders(snapshot: Snapshot, options: Options): Snapshot {
   const { drain, evacuate, target } = options;
-  const bound = new Map(
-    snapshot.workloads.flatMap((each) =>
-      bordersOf(each).length > 0 ? [[workloadKey(each), bordersOf(each)]] : [],
-    ),
-  );
+  const bound = new Set(snapshot.workloads.filter((each) => bordersOf(each).length > 0).map(workloadKey));
   if (bound.size === 0) return snapshot;
   if (target) {
     const moves = target.flatMap(({ workload, nodes }) =>
@@ -27,15 +23,7 @@ export function withOpenBorders(snapshot: Snapshot, options: Options): Snapshot 
   ];
   const keys = new Set(stranded.filter((key) => bound.has(key)));
   if (keys.size === 0) return snapshot;
-  const warnings = Array.from(keys, (subject) => ({
-    code: CROSSES_BORDER,
-    cause: CROSSES_BORDER,
-    subject,
-    message: `${subject} may move to nodes with another ${bound
-      .get(subject)
-      ?.map(({ key }) => key)
-      .join(' or ')}. Make sure that it works there.`,
-  }));
+  const warnings = crossingWarnings(snapshot, keys);
   const opened = {
     ...withoutBorders(snapshot, keys),
     warnings: [...warnings, ...(snapshot.warnings ?? [])].slice(0, LIMITS.warnings),

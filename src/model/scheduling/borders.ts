@@ -40,7 +40,7 @@ export function withoutBorders(snapshot: Snapshot, keys: ReadonlySet<string>): S
 type Arrivals = readonly { readonly workload: string; readonly to: string }[];
 
 /** The workloads that these moves take across a border. */
-function crossingWorkloads({ nodes, workloads }: Snapshot, moves: Arrivals): Set<string> {
+export function crossingWorkloads({ nodes, workloads }: Snapshot, moves: Arrivals): Set<string> {
   const labels = new Map(nodes.map(({ name, labels = {} }) => [name, labels]));
   const borders = new Map(workloads.map((each) => [workloadKey(each), bordersOf(each)]));
   const crossing = moves.filter(
@@ -59,4 +59,17 @@ export function withCrossings(snapshot: Snapshot, slots: readonly { readonly mov
       slots.flatMap(({ moves }) => moves),
     ),
   );
+}
+
+export function crossingWarnings(
+  { workloads }: Snapshot,
+  keys: ReadonlySet<string>,
+): NonNullable<Snapshot['warnings']> {
+  return workloads
+    .filter((each) => keys.has(workloadKey(each)))
+    .map((each) => {
+      const [subject, labels] = [workloadKey(each), bordersOf(each).map(({ key }) => key)];
+      const message = `${subject} may move to nodes with another ${labels.join(' or ')}. Make sure that it works there.`;
+      return { code: CROSSES_BORDER, cause: CROSSES_BORDER, subject, message };
+    });
 }

@@ -6,7 +6,14 @@ import { LIMITS } from '../limits.ts';
 import type { Snapshot } from '../snapshot.ts';
 
 /** The subject of `missed-targets` is the latency floor and the least gain, in microseconds, such as `1000 5000`. */
-const CODES = ['left-out', 'empty-dir-policy', 'missed-targets', 'other-targets'] as const;
+const CODES = [
+  'left-out',
+  'empty-dir-policy',
+  'missed-targets',
+  'other-targets',
+  'stale-names',
+  'stale-calls',
+] as const;
 type Code = (typeof CODES)[number];
 type Warning = NonNullable<Snapshot['warnings']>[number];
 

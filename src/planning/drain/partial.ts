@@ -3,7 +3,8 @@ import { applyPlan } from '../../model/apply-plan.ts';
 import { tryDrain } from '../../model/check/drain-trial.ts';
 import { type Options, resolveOptions } from '../../model/options.ts';
 import type { Move } from '../../model/plan.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
+import { withoutBorders } from '../../model/scheduling/borders.ts';
+import { type Snapshot, workloadKey } from '../../model/snapshot.ts';
 import { heldPods } from './held-pods.ts';
 import { hostedPods, podOfMove, withFreePods, withoutReplicas } from './pods.ts';
 
@@ -30,7 +31,10 @@ export async function proposedMoves(
 
 /** The pods on these nodes whose successors would find no other node after an eviction. */
 export function pendingAfterEviction(given: Snapshot, nodes: readonly string[]): Set<string> {
-  const free = withFreePods(given, hostedPods(given, nodes));
+  const free = withoutBorders(
+    withFreePods(given, hostedPods(given, nodes)),
+    new Set(given.workloads.map(workloadKey)),
+  );
   const snapshot = {
     ...free,
     nodes: free.nodes.map((node) => (nodes.includes(node.name) ? { ...node, ready: true } : node)),

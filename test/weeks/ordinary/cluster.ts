@@ -28,13 +28,21 @@ export interface LiveHost extends Host {
   readonly pods: LivePod[];
 }
 
-export function isOpen({ node }: LiveHost): boolean {
+export function isOpen(host: LiveHost): boolean {
+  return admits(host, {});
+}
+
+function admits({ node }: LiveHost, pod: Pod): boolean {
   const { spec, metadata } = node;
   return (
     isUp(node) &&
     !spec?.unschedulable &&
     !metadata?.deletionTimestamp &&
-    !spec?.taints?.some(({ effect }) => effect === 'NoSchedule')
+    !spec?.taints?.some(
+      ({ effect, key, value }) =>
+        effect === 'NoSchedule' &&
+        !pod.spec?.tolerations?.some((each) => each.key === key && each.value === value),
+    )
   );
 }
 
@@ -52,6 +60,8 @@ export class OrdinaryCluster {
   failureOf: (pod: LivePod) => Pod['status'] = () => undefined;
   /** Told of each replacement that its ReplicaSet adopts. */
   onMove: (pod: Pod) => void = () => undefined;
+  /** How long a workload's pods take to become Ready, in milliseconds. Undefined for a drawn time. */
+  startMsOf: (app: App) => number | undefined = () => undefined;
   scoring: ScoringStrategy = 'LeastAllocated';
   readonly #longestStartS: number;
   readonly #random: Random;
@@ -259,7 +269,7 @@ export class OrdinaryCluster {
   #schedule(replica: LivePod): void {
     const { pod } = replica;
     const zones = allowedZones(replica, this.hosts);
-    const fitting = this.hosts.filter((host) => isOpen(host) && fits(replica, host, zones));
+    const fitting = this.hosts.filter((host) => admits(host, pod) && fits(replica, host, zones));
     const untainted = fitting.filter(({ node }) => !node.spec?.taints?.length);
     const chosen =
       fitting.find(({ name }) => name === pod.status?.nominatedNodeName) ??
@@ -277,7 +287,7 @@ export class OrdinaryCluster {
     if (failure) return void this.store.put({ ...pod, status: failure });
     const latest = () => this.#podsOf(app).find(({ metadata }) => metadata?.uid === pod.metadata?.uid);
     const conditions = [{ type: 'Ready', status: app.isCrashing ? 'False' : 'True' }];
-    this.after(5000 * this.#random.int(2, this.#longestStartS / 5), () => {
+    this.after(this.startMsOf(app) ?? 5000 * this.#random.int(2, this.#longestStartS / 5), () => {
       const found = latest();
       if (found) this.store.put({ ...found, status: { phase: 'Running', conditions } });
     });

@@ -1,0 +1,56 @@
+/** The latency limits that a rollback keeps. A return of only some pods is a new placement, which could break them. */
+import { indexSnapshot } from '../model/check/indexed-snapshot.ts';
+import { missedLimits } from '../model/check/missed-limits.ts';
+import { bothPlacements } from '../model/check/network-effects.ts';
+import { latencyTable } from '../model/network/latency-table.ts';
+import { NO_LIMIT } from '../model/options/keep-latency.ts';
+import type { Target } from '../model/options/target.ts';
+import { type Node, refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
+import { callDelays } from '../network/target-delays.ts';
+import type { Network } from '../network/with-network.ts';
+
+/** The missed limits of calls and paths, each as `shop/web -> shop/db`. */
+export function missedIn(snapshot: Snapshot): Set<string> {
+  const indexed = indexSnapshot(snapshot);
+  const missed = missedLimits(indexed, bothPlacements(indexed, [])[0]);
+  return new Set(missed.map(({ workloads }) => nameOf(workloads.map((w) => indexed.workloads[w].key))));
+}
+
+function nameOf(workloads: readonly string[]): string {
+  return workloads.map((ref) => refKey(ref)).join(' -> ');
+}
+
+/**
+ * @param current the cluster under the plan's rules
+ * @param floor if given, a call without a limit gets its latency before the run as one, or at least this
+ * @returns undefined if no limit held before the run
+ */
+export function limitsHeldBefore(
+  current: Snapshot,
+  { start, sourceNodes = [] }: { readonly start: Target; readonly sourceNodes?: readonly Node[] },
+  floor?: number,
+): Network | undefined {
+  if (!current.calls && !current.paths) return undefined;
+  const nodes = new Map([...sourceNodes, ...current.nodes].map((node) => [node.name, node]));
+  const initial = new Map(
+    start.map(({ workload, nodes: counts }) => [
+      refKey(workload),
+      Object.fromEntries(Object.entries(counts).filter(([name]) => nodes.has(name))),
+    ]),
+  );
+  const workloads = current.workloads.map((each) => ({
+    ...each,
+    replicas: initial.get(workloadKey(each)) ?? each.replicas,
+  }));
+  const before = { ...current, nodes: [...nodes.values()], workloads };
+  const [missed, table] = [missedIn(before), latencyTable(before)];
+  const delayOf = callDelays(before, (a, b) => table.get(a, b) ?? NO_LIMIT, 0);
+  const calls = (current.calls ?? []).flatMap((call) => {
+    const limit = call.maxLatencyMicroseconds ?? Math.max(floor ?? NO_LIMIT, delayOf(call).slowest);
+    return limit >= NO_LIMIT || missed.has(nameOf([call.from, call.to]))
+      ? []
+      : { ...call, maxLatencyMicroseconds: limit };
+  });
+  const paths = current.paths?.filter((path) => !missed.has(nameOf(path.workloads))) ?? [];
+  return calls.length + paths.length > 0 ? { latency: current.latency, calls, paths } : undefined;
+}
