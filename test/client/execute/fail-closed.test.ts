@@ -98,6 +98,8 @@ describe.each(Object.entries(GATES))('%s', (_, passes) => {
     expect(await passes(healthy.context, healthy.store)).toBe(true);
     // Older roles may not read this one. The run warns, and keeps the minimums that its plan had.
     if (status === 403) reads.delete('/api/v1/namespaces/kube-system/configmaps/cluster-autoscaler-status');
+    // Nor may they list Services. A daemon's declared ports then show whether it is an ingress.
+    if (status === 403) reads.delete('/api/v1/services');
     expect(reads.size).toBeGreaterThan(0);
     for (const failing of reads) {
       const { store, context } = await contextOf();
