@@ -251,6 +251,6 @@ export const NODE_PURPOSES: Case[] = [
     PACK,
     removes(''),
   ],
-  ['a Rollout stays if its Service selects a revision', BLUE_GREEN, PACK, removes('', /Service active/)],
+  ['a Rollout stays if its Service selects a revision', BLUE_GREEN, PACK, removes('', /Service shop.active/)],
   ['such a Rollout may restart', BLUE_GREEN, { ...PACK, allowRecreate: true }, removes('n1', /briefly down/)],
 ];
