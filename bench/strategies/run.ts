@@ -20,6 +20,8 @@ const { createEngine, loadHighsNode } = await load('src/solver/highs.ts');
 const { solve } = await load('src/solver/solve.ts');
 const { solveStep } = await load('src/solver/solve-step.ts');
 const { explain } = await load('src/reasons/explain.ts');
+const jobSettings =
+  mode === 'job' ? await Promise.all(['src/jobs/next-step.ts', 'src/solver/run-strategy.ts'].map(load)) : [];
 const library = input.items && (await load('client/library.ts'));
 
 const start = process.threadCpuUsage();
@@ -38,10 +40,11 @@ async function planned(): Promise<Plan> {
 /** The steps of a job, without its database. */
 async function stepped(): Promise<Plan> {
   const engine = createEngine(loadHighsNode);
-  let step = await solveStep(request, engine, 'bench');
+  const [{ FIRST_PACE }, { SHORT_STEP }] = jobSettings;
+  let step = await solveStep({ ...request, workLeft: FIRST_PACE * 1000 * Number(seconds) }, engine, 'bench');
   let { plan } = step.solution;
   while (!step.isOver && !isLate()) {
-    const workLeft = Math.max(1e6, step.work * (Number(seconds) / cpu() - 1));
+    const workLeft = Math.max(SHORT_STEP, Math.ceil(step.work * (Number(seconds) / cpu() - 1)));
     step = await solveStep({ ...request, workLeft }, engine, 'bench', step.state);
     plan = step.solution?.plan ?? plan;
   }
