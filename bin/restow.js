@@ -26,4 +26,11 @@ if (existsSync(source)) {
     },
   });
   import(source.href);
-} else import('../dist/package/main.mjs');
+} else if (existsSync(new URL('../dist/package/main.mjs', import.meta.url)))
+  import('../dist/package/main.mjs');
+else {
+  process.stderr.write(
+    'restow: this package was packed without its build. Run `npm run build` in the checkout, then pack and install it again.\n',
+  );
+  process.exitCode = 1;
+}

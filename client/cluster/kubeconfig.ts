@@ -2,9 +2,11 @@
  * Reads kubeconfig files by kubectl's rules. client-node's own loader merges them the other way round, and drops
  * token files, impersonated groups and extensions.
  */
+
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve, sep } from 'node:path';
+import { decode } from '../../src/input/bytes.ts';
 import { parseDocument } from '../../src/input/documents.ts';
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../src/input/record.ts';
 import { ApiError } from './api-error.ts';
@@ -56,10 +58,7 @@ export function readKubeconfig(explicit?: string, env: Environment = process.env
 
 function readFile(file: string, mayBeMissing: boolean): JsonRecord | undefined {
   try {
-    const bytes = readFileSync(file);
-    // Windows PowerShell redirects output as UTF-16.
-    const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
-    const text = new TextDecoder(encoding).decode(bytes);
+    const text = decode(readFileSync(file));
     const document = /^\s*[^#\s]/m.test(text) ? (parseDocument(text) ?? {}) : {};
     if (!isRecord(document)) throw new Error('it is not a map of clusters, users and contexts');
     return document;

@@ -1,3 +1,4 @@
+import { commandFault } from '../between/command-fault.ts';
 import { commandsOf, removalCommand, type TermsValues, termsOf } from '../between/run-policy.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { requireJournal, takeOverJournal } from '../execute/executing.ts';
@@ -37,6 +38,10 @@ export function consented(
       throw new Failure(
         `the run's stored commands were not confirmed (${commands.join('; ')}); pass --yes to run them on this machine`,
       );
+    const removal = removalCommand(terms);
+    const fault = removal && commandFault(removal);
+    if (fault)
+      throw new Failure(`the run's --emptied cannot start on this machine, so pass another; ${fault}`, 2);
     const journal = await takeOverJournal(kube, lease);
     if (JSON.stringify(terms) !== JSON.stringify(before)) await journal.amend(terms);
     return journal;

@@ -1,4 +1,5 @@
 /** All instance types of a region with their current prices, from sources that need no credentials. */
+
 import { z } from 'zod';
 import { decodeStream, decompressed } from '../../src/input/bytes.ts';
 import { PriceRow } from '../../src/kubernetes/input/settings.ts';
@@ -13,15 +14,8 @@ import { parsePrices } from '../../src/prices/parse.ts';
 import { azureRegionPrices } from './azure.ts';
 import { cached, type LookupOptions } from './cache.ts';
 import { download } from './provider.ts';
+import { SOURCES } from './sources.ts';
 
-const SOURCES = {
-  awsOnDemand:
-    'https://b0.p.awsstatic.com/pricing/2.0/meteredUnitMaps/ec2/USD/current/ec2-ondemand-without-sec-sel',
-  awsSpot: 'https://website.spot.ec2.aws.a2z.com/spot.json',
-  azurePrices: 'https://prices.azure.com',
-  azureSizes: 'https://instances.vantage.sh/azure/instances.json',
-  google: 'https://github.com/Cyclenerd/google-cloud-pricing-cost-calculator/raw/master/pricing.yml',
-};
 const MAX_CHARACTERS = 400 * 2 ** 20;
 
 export interface Region {

@@ -15,3 +15,17 @@ export function unreachable(host: string, { message, cause }: Error): Failure {
   const { message: why, code } = (cause ?? {}) as { message?: string; code?: string };
   return new Failure(`cannot reach ${host}: ${why || code || message}`);
 }
+
+/** The JSON of a service's successful response. */
+export async function jsonOf(response: Response, host: string): Promise<unknown> {
+  const text = await response.text().catch((error: Error) => {
+    throw unreachable(host, error);
+  });
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new Failure(
+      `${host} is not a Restow service, or is behind a sign-in page: the response is not JSON`,
+    );
+  }
+}

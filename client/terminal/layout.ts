@@ -32,8 +32,10 @@ export function withValues(words: readonly string[]): string[] {
 export function shellCommand(words: readonly string[], width: number): string {
   const isWindows = process.platform === 'win32';
   const quoted = (word: string): string => (isWindows ? `"${word}"` : `'${word.replaceAll("'", "'\\''")}'`);
+  // PowerShell reads a comma or a leading @ as syntax.
+  const plain = isWindows ? /^[\w%+=:./-]+$/ : /^[\w@%+=:,./-]+$/;
   const lines = [' '];
-  for (const word of withValues(words.map((each) => (/^[\w@%+=:,./-]+$/.test(each) ? each : quoted(each))))) {
+  for (const word of withValues(words.map((each) => (plain.test(each) ? each : quoted(each))))) {
     if (!isWindows && `${lines.at(-1)} ${word} \\`.length > width) lines.push('   ');
     lines[lines.length - 1] += ` ${word}`;
   }

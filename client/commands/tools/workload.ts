@@ -1,3 +1,4 @@
+import { nameList } from '../../../src/model/values/name-list.ts';
 import { flagName } from '../../../src/planning/settings/flags.ts';
 import { type DrawnWorkload, drawWorkload } from '../../../src/workloads/draw-workload.ts';
 import { INSTANCE_TYPE_NAMES } from '../../../src/workloads/instance-types.ts';
@@ -52,9 +53,9 @@ const READERS: Record<Field, (text: string) => unknown> = {
   pricing: String,
   start: String,
   sizes: json,
-  instanceTypes: (text) => text.split(','),
+  instanceTypes: nameList,
   devices: (text) => {
-    const [perNode, percent] = text.split(',');
+    const [perNode, percent] = nameList(text);
     return {
       perNode: wholeNumber(perNode),
       percent: percent === undefined ? undefined : wholeNumber(percent),

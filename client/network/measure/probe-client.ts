@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isIPv6 } from 'node:net';
+import { fetchOutside } from '../../../server/outbound/fetch.ts';
 import { unreachable } from '../../terminal/failure.ts';
 import { type Envelope, type Peer, type ProbeReply, seal, type Task, unseal } from '../probe/protocol.ts';
 
@@ -17,7 +18,7 @@ export class ProbeUnavailable extends Error {
 export function directPost(address: string, port: number): Target['post'] {
   const host = `${isIPv6(address) ? `[${address}]` : address}:${port}`;
   return async (envelope) => {
-    const response = await fetch(`http://${host}/tasks`, {
+    const response = await fetchOutside(`http://${host}/tasks`, {
       method: 'POST',
       body: JSON.stringify(envelope),
       redirect: 'error',

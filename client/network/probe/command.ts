@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { isIP } from 'node:net';
+import { nameList } from '../../../src/model/values/name-list.ts';
 import { UsageError } from '../../terminal/flags.ts';
 import { untilStopped } from '../../terminal/stopped.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -17,9 +18,7 @@ export async function probe(argv: readonly string[], terminal: Terminal): Promis
     name: required('node', values.node),
     address,
     port,
-    peers: required('peers', values.peers)
-      .split(',')
-      .map((peer) => peer.trim()),
+    peers: nameList(required('peers', values.peers)),
     token: probeToken(terminal.env['RESTOW_PROBE_TOKEN']),
   });
   try {

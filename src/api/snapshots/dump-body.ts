@@ -2,7 +2,7 @@ import { JsonSplitter } from '../../input/json-splitter.ts';
 import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
 import { pruneWithin } from '../../kubernetes/input/prune.ts';
 import {
-  decodeUtf8,
+  bodyDecoder,
   inTurns,
   MAX_BODY_BYTES,
   notJson,
@@ -30,7 +30,7 @@ export const DUMP_ADVICE =
 export async function readDumpBody(request: Request, maxMemory = MAX_DUMP_MEMORY): Promise<unknown> {
   requireJson(request.headers);
   const splitter = new JsonSplitter(pruneWithin(maxMemory), MAX_OBJECT_CHARACTERS);
-  const decode = decodeUtf8();
+  const decode = bodyDecoder();
   const pending: string[] = [];
   const documents: unknown[] = [];
   let size = 0;

@@ -1,5 +1,7 @@
 /** Reads node names, or a label selector as `kubectl -l` takes it. */
+
 import type { Evacuate } from '../../model/options/node-choice.ts';
+import { nameList } from '../../model/values/name-list.ts';
 import { UnexpectedText } from './text.ts';
 
 /** Marks a selector that would otherwise read as names, such as the bare key `gpu`. */
@@ -13,14 +15,10 @@ const MEMBERSHIP = /^([\w./-]+)\s+(in|notin)\s*\(([\w.,\s-]*)\)$/;
 
 export function evacuationOf(text: string): Evacuate {
   const isMarked = text.startsWith(SELECTOR_PREFIX);
-  if (!isMarked && !/[=!(]/.test(text)) return { nodes: listOf(text) };
+  if (!isMarked && !/[=!(]/.test(text)) return { nodes: nameList(text) };
   // A comma within parentheses separates values.
   const parts = text.slice(isMarked ? SELECTOR_PREFIX.length : 0).split(/,(?![^()]*\))/);
   return { matchExpressions: parts.map((part) => requirementOf(part.trim())) };
-}
-
-function listOf(text: string): string[] {
-  return text.split(',').map((part) => part.trim());
 }
 
 function requirementOf(text: string): Requirement {
@@ -32,6 +30,6 @@ function requirementOf(text: string): Requirement {
   return {
     key,
     operator: operator === '!=' || operator === 'notin' ? 'NotIn' : 'In',
-    values: listOf(values),
+    values: nameList(values),
   };
 }

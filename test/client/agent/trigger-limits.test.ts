@@ -1,6 +1,7 @@
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Service } from '../../../client/agent/service.ts';
 import { TriggerLimits } from '../../../client/agent/trigger-limits.ts';
+import * as outbound from '../../../server/outbound/fetch.ts';
 import { slowZoneSnapshot } from '../../generate/slow-zone.ts';
 
 const MINUTE = 60_000;
@@ -49,8 +50,9 @@ test.each([
 });
 
 test('a service that refuses the limits gets the observations alone', async () => {
-  vi.stubGlobal('fetch', async (_: string, { body }: { body: string }) =>
-    JSON.parse(body).options
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(outbound, 'fetchOutside').mockImplementation(async (_, init) =>
+    JSON.parse(String(init?.body)).options
       ? Response.json({ detail: 'unknown field' }, { status: 422 })
       : Response.json({ outcome: 'kept' }),
   );

@@ -21,7 +21,7 @@ test('flags become the run policy that the journal stores', () => {
 });
 
 test('later flags override the stored policy, and the rest stays', () => {
-  const before = termsOf({ soak: '10m', health: './check', emptied: './terminate' });
+  const before = termsOf({ soak: '10m', health: './check', emptied: 'echo terminate' });
   expect(termsOf({ soak: '0s', emptied: 'none' }, before)).toEqual({
     soak: 0,
     health: './check',

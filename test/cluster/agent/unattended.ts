@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { freePort } from '../../../scripts/dev-server.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { issueCertificates } from '../../server/private-cas.ts';
 import type { List } from '../api.ts';
 import { APPS, Driver } from '../busy/scenario.ts';
 import type { Cases } from '../cases.ts';
@@ -216,6 +218,32 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
       /UnreadyNodes: 2 of 5 nodes are not Ready.*: b, c[\s\S]*policy.maxUnreadyNodes/,
     );
     assert.deepEqual(await user.cordoned(), []);
+  },
+
+  async 'it reads a real Prometheus that has a private certificate'(user) {
+    const folder = mkdtempSync(join(user.cluster.folder, 'prometheus-'));
+    issueCertificates(folder);
+    writeFileSync(join(folder, 'config.yml'), '{}');
+    writeFileSync(join(folder, 'web.yml'), 'tls_server_config: { cert_file: leaf.pem, key_file: leaf.key }');
+    const address = `127.0.0.1:${await freePort()}`;
+    const prometheus = user.cluster.runAlongside('prometheus', process.env['PROMETHEUS'] ?? 'prometheus', [
+      `--config.file=${join(folder, 'config.yml')}`,
+      `--web.config.file=${join(folder, 'web.yml')}`,
+      `--storage.tsdb.path=${join(folder, 'data')}`,
+      `--web.listen-address=${address}`,
+    ]);
+    await prometheus.until('Prometheus', async () => (await fetch(`http://${address}`)).status === 400);
+    const settings = `agent.config.prometheus=https://${address},agent.config.policy.healthQuery=vector(0)`;
+    await user.install(settings);
+    assert.match(await user.cycle(/Reason/), /issuer\s+certificate/);
+    const stringData = { 'ca.crt': readFileSync(join(folder, 'issuing.crt'), 'utf8') };
+    await user.api.post(`${SYSTEM}/secrets`, { metadata: { name: 'company' }, stringData });
+    const variable = `agent.env[0].name=SSL_CERT_FILE,agent.env[0].value=${join(folder, 'root.crt')}`;
+    for (const trust of ['agent.caSecret=company', variable]) {
+      await user.install(`${settings},${trust}`);
+      assert.match(await user.cycle(/Reason/), /HealthQuery: the health query's result is 0/);
+    }
+    await prometheus.stop();
   },
 
   async "it obeys a NodePool's freeze, and deletes nodes within its budget"(user) {
