@@ -9,6 +9,7 @@ workloads:
     requests: { mhz: 2000, memory: 2048Mi }
     replicas: [{ name: 'b41c09de', node: client-1 }, { name: 'c7f2a655', node: client-3 }]
     mode: recreate
+    memberOf: []
     # distinct_hosts
     labels: { group: shop.web }
     affinity:
@@ -19,6 +20,7 @@ workloads:
     requests: { mhz: 4000, memory: 4096Mi }
     replicas: [{ name: 'd90e3b17', node: client-3 }]
     mode: recreate
+    memberOf: []
   - name: postgres.db
     requests: { mhz: 4000, memory: 8192Mi }
     replicas: [{ name: 'a3d85f20', node: client-2 }]
