@@ -10,6 +10,7 @@ import {
   toSnapshot,
 } from '../../client/library.ts';
 import hand from '../../examples/hand/snapshot.json' with { type: 'json' };
+import { readPlan } from '../../src/model/plan/read.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
 
 test('a program that uses every export of the released library works', async () => {
@@ -64,4 +65,16 @@ test('the options of version 0.4 work in the library, and a plan that it saved i
   expect(check(hand, saved).valid).toBe(true);
   expect((await plan(hand, { from: saved, gap: '1%', keepLatency: true })).cost).toMatchObject(saved.cost);
   expect((await plan(hand, { rebalance: true })).objective.faults).toBeDefined();
+});
+
+test('a plan that version 0.5 saved opens with its rules, and is checked and continued', async () => {
+  const [saved, shop] = ['test/released/plan-7.json', 'examples/shop/snapshot.json'].map((file) =>
+    JSON.parse(readFileSync(file, 'utf8')),
+  );
+  expect(readPlan(saved)).toEqual(saved);
+  expect(check(shop, saved).violations).toEqual([]);
+  expect(await plan(shop, { ...saved.rules.options, from: saved })).toMatchObject({
+    cost: saved.cost,
+    rules: saved.rules,
+  });
 });
