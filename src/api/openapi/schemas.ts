@@ -13,6 +13,8 @@ export interface Schema {
   anyOf?: Schema[];
   oneOf?: Schema[];
   discriminator?: { propertyName: string };
+  /** The type that the portable document keeps from generators. */
+  'x-schema'?: Schema;
   [keyword: string]: unknown;
 }
 

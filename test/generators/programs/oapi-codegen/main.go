@@ -17,6 +17,7 @@ func main() {
 	ctx := context.Background()
 	client := must(api.NewClientWithResponses(os.Getenv("RESTOW_URL"), api.WithRequestEditorFn(func(_ context.Context, request *http.Request) error {
 		request.Header.Set("Authorization", "Bearer "+os.Getenv("RESTOW_KEY"))
+		request.Header.Set("Restow-Plan-Form", "0.6")
 		return nil
 	})))
 	var request api.PlanRequest
@@ -28,6 +29,10 @@ func main() {
 	events := must(client.WatchJobWithResponse(ctx, id, nil)).Body
 	job := must(client.GetJobWithResponse(ctx, id)).JSON200
 	fmt.Println(plan.Cost.After, strings.Count(string(events), "event: end"), job.State, job.Plan.Cost.After)
+
+	plan = must(client.CreatePlanWithResponse(ctx, api.PlanRequest{Snapshot: shop()})).JSON200
+	fmt.Println(plan.SnapshotDigest, plan.Cost.Saved, plan.Slots[0].Emptied[0], len(*plan.Rules.Network.Calls))
+	echo()
 }
 
 func must[T any](value T, err error) T {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"net/http"
 	"os"
 	"strings"
 
@@ -22,9 +23,16 @@ func (credentials) Ticket(context.Context, api.OperationName) (api.Ticket, error
 	return api.Ticket{}, ogenerrors.ErrSkipClientSecurity
 }
 
+type wholePlans struct{}
+
+func (wholePlans) Do(request *http.Request) (*http.Response, error) {
+	request.Header.Set("Restow-Plan-Form", "0.6")
+	return http.DefaultClient.Do(request)
+}
+
 func main() {
 	ctx := context.Background()
-	client := must(api.NewClient(os.Getenv("RESTOW_URL"), credentials{}))
+	client := must(api.NewClient(os.Getenv("RESTOW_URL"), credentials{}, api.WithClient(wholePlans{})))
 	var request api.PlanRequest
 	must(0, request.UnmarshalJSON([]byte(os.Getenv("REQUEST"))))
 	plan := must(client.CreatePlan(ctx, &request)).(*api.PlanHeaders).Response
@@ -32,6 +40,10 @@ func main() {
 	events := must(io.ReadAll(must(client.WatchJob(ctx, api.WatchJobParams{ID: id})).(io.Reader)))
 	job := must(client.GetJob(ctx, api.GetJobParams{ID: id})).(*api.Job)
 	fmt.Println(plan.Cost.After, strings.Count(string(events), "event: end"), job.State, job.Plan.Value.Cost.After)
+
+	plan = must(client.CreatePlan(ctx, &api.PlanRequest{Snapshot: shop()})).(*api.PlanHeaders).Response
+	fmt.Println(plan.SnapshotDigest, plan.Cost.Saved, plan.Slots[0].Emptied[0], len(plan.Rules.Value.Network.Value.Calls))
+	echo()
 }
 
 func must[T any](value T, err error) T {

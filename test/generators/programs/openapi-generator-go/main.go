@@ -16,6 +16,7 @@ func main() {
 	ctx := context.WithValue(context.Background(), api.ContextAccessToken, os.Getenv("RESTOW_KEY"))
 	config := api.NewConfiguration()
 	config.Servers[0].URL = os.Getenv("RESTOW_URL")
+	config.AddDefaultHeader("Restow-Plan-Form", "0.6")
 	client := api.NewAPIClient(config)
 	var request api.PlanRequest
 	must(0, json.Unmarshal([]byte(os.Getenv("REQUEST")), &request))
@@ -25,6 +26,10 @@ func main() {
 	events := body(client.JobsAPI.WatchJob(ctx, id).Execute())
 	job := body(client.JobsAPI.GetJob(ctx, id).Execute())
 	fmt.Println(plan.Cost.After, strings.Count(events, "event: end"), job.State, job.Plan.Cost.After)
+
+	plan = body(client.PlansAPI.CreatePlan(ctx).PlanRequest(api.PlanRequest{Snapshot: shop()}).Execute())
+	fmt.Println(plan.SnapshotDigest, plan.Cost.Saved, plan.Slots[0].Emptied[0], len(plan.Rules.Network.Calls))
+	echo()
 }
 
 func body[T any](value T, _ *http.Response, err error) T {

@@ -1,4 +1,9 @@
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.openapitools.client.ApiClient;
+import org.openapitools.client.JSON;
 import org.openapitools.client.api.JobsApi;
 import org.openapitools.client.api.PlansApi;
 import org.openapitools.client.model.PlanRequest;
@@ -7,6 +12,7 @@ public class Main {
   public static void main(String[] args) throws Exception {
     var client = new ApiClient().setBasePath(System.getenv("RESTOW_URL")).setReadTimeout(120_000);
     client.setBearerToken(System.getenv("RESTOW_KEY"));
+    client.addDefaultHeader("Restow-Plan-Form", "0.6");
     var request = PlanRequest.fromJson(System.getenv("REQUEST"));
     request.getSnapshot().getNodes().get(0).setPricePerHour("10.5");
     FirstCalls.check(client);
@@ -18,5 +24,20 @@ public class Main {
     System.out.printf(
         "%s %d %s %s%n",
         plan.getCost().getAfter(), ends, job.getState(), job.getPlan().getCost().getAfter());
+
+    var shop = new PlansApi(client).createPlan(new PlanRequest().snapshot(Shop.snapshot()));
+    System.out.printf(
+        "%s %s %s %d%n",
+        shop.getSnapshotDigest(),
+        shop.getCost().getSaved(),
+        shop.getSlots().get(0).getEmptied().get(0),
+        shop.getRules().getNetwork().getCalls().size());
+
+    var out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+    for (var line : Files.readAllLines(Path.of(System.getenv("ANSWERS")))) {
+      var parts = line.split("\t");
+      var type = Class.forName("org.openapitools.client.model." + parts[0]);
+      out.println(JSON.serialize(JSON.deserialize(parts[1], type)));
+    }
   }
 }
