@@ -110,3 +110,43 @@ test("a newer server's snapshot gets 503, and the alert counts when it is sent a
   expect((await ask('POST', `${D}/plans`, { options: { racks: 1 } })).status).toBe(422);
   expect(await (await alert()).json()).toMatchObject({ outcome: 'job' });
 });
+
+test('every route says when a form leaves out more than prices', async () => {
+  const { app } = startApp();
+  const isMarked = async (path: string, options: object, form: string) => {
+    const headers = { 'Content-Type': 'application/json', Prefer: 'wait=5', 'Restow-Plan-Form': form };
+    const response = await app.request(`/v1/${path}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify({ snapshot, options }),
+    });
+    const answer = await response.json<Plan & { plan?: Plan }>();
+    return (answer.plan ?? answer).warnings.some(
+      ({ code, subject }) => code === 'conversion' && subject === 'rules',
+    );
+  };
+  for (const path of ['plans', 'jobs', 'reports', 'scores', 'explanations']) {
+    expect(await isMarked(path, {}, '0.4'), path).toBe(false);
+    for (const form of ['0.3', '0.4', '0.5', '0.6'])
+      expect(await isMarked(path, { maxMoves: 2 }, form), path).toBe(form < '0.5');
+  }
+});
+
+test('a snapshot without any replica gets a warning, and its report a risk', async () => {
+  const { app } = startApp();
+  const report = async (pending: number) => {
+    const workloads = snapshot.workloads.map((each) => ({ ...each, replicas: {}, pending }));
+    const response = await app.request('/v1/reports', {
+      method: 'POST',
+      body: JSON.stringify({ ...snapshot, workloads }),
+    });
+    const { plan, risks } = await response.json<{ plan: Plan; risks: { message: string }[] }>();
+    return [plan.warnings, risks].map((all) =>
+      all.some(({ message }) => message.includes('No workload has a replica')),
+    );
+  };
+  expect([await report(0), await report(1)]).toEqual([
+    [true, true],
+    [false, false],
+  ]);
+});
