@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { readFlags } from '../client/terminal/flags.ts';
 import { install } from '../test/cluster/runs/run.ts';
 import { startCluster } from '../test/cluster/start.ts';
-import { panelsOf, type Row, tableOf } from './executed/report.ts';
+import { modelTableOf, panelsOf, type Row, tableOf } from './executed/report.ts';
 import { execute } from './executed/run.ts';
 import { PROFILE } from './executed/scheduler.ts';
 import { configuration, type Size, seedsOf } from './paper/configurations.ts';
 import { fill } from './paper/document.ts';
-import type { Scheme } from './paper/measure.ts';
+import { measure, type Scheme } from './paper/measure.ts';
 import { draw } from './paper/plot.ts';
 import { ALPHA, GROUPS } from './paper/runs.ts';
 import { seriesOf } from './paper/series.ts';
@@ -18,13 +18,13 @@ import { seriesOf } from './paper/series.ts';
  * The paper's schemes carried out on a real control plane: `npm run bench:executed`. Each configuration of `bench:paper` is brought to life, and
  * changed by `kubectl restow apply` (optimal, heuristic) or by rollouts that kube-scheduler places (RC, RU).
  *
- *   node bench/executed.ts [--seeds 5] [--series NAME | --commit HASH] [--groups 32x10:2,32x10:5] [--runs FILE] [--write] [--json]
+ *   node bench/executed.ts [--seeds 10] [--series NAME | --commit HASH] [--groups 32x10:2,32x10:5] [--runs FILE] [--write] [--json]
  *
  * --groups: sizes and numbers of locations. --runs: what has been measured is added there, line by line, and not measured again.
  * --write: the table into bench/paper/results.md, and the plots into bench/results/paper.
  */
 const { values } = readFlags(process.argv.slice(2), {
-  seeds: { type: 'string', default: '5' },
+  seeds: { type: 'string', default: '10' },
   series: { type: 'string' },
   commit: { type: 'string', default: 'HEAD' },
   groups: { type: 'string', default: '32x10:2,32x10:5' },
@@ -38,6 +38,8 @@ const SCHEMES: Readonly<Record<Size, readonly Scheme[]>> = {
   '32x10': ['optimal', 'heuristic', 'RC', 'RU'],
   '100x27': ['heuristic', 'RC', 'RU'],
 };
+
+const MODEL_WORK = 20_000_000;
 
 const commit = seriesOf(values);
 const wanted = values.groups.split(',');
@@ -59,7 +61,13 @@ if (open.length > 0) {
     await install(cluster);
     for (const job of open) {
       const snapshot = configuration(job.size, job.locations, 'unit', job.seed);
-      const row = { ...job, ...(await execute(cluster, snapshot, job.scheme, ALPHA)) };
+      const model =
+        ['RC', 'RU'].includes(job.scheme) && (await measure(snapshot, job.scheme, ALPHA, MODEL_WORK));
+      const row = {
+        ...job,
+        ...(model && { model }),
+        ...(await execute(cluster, snapshot, job.scheme, ALPHA)),
+      };
       rows.push(row);
       console.error(JSON.stringify(row));
       if (values.runs) appendFileSync(values.runs, `${JSON.stringify(row)}\n`);
@@ -72,12 +80,17 @@ const orderOf = ({ size, locations, scheme }: Row) =>
   10 * GROUPS.findIndex((group) => group[0] === size && group[1] === locations) +
   SCHEMES[size].indexOf(scheme);
 const sorted = rows.toSorted((a, b) => orderOf(a) - orderOf(b) || a.seed - b.seed);
-console.log(values.json ? JSON.stringify({ commit, rows: sorted }) : tableOf(sorted));
+console.log(
+  values.json ? JSON.stringify({ commit, rows: sorted }) : `${tableOf(sorted)}\n\n${modelTableOf(sorted)}`,
+);
 if (values.write) {
   const document = join(root, 'bench/paper/results.md');
   const about = `Seeds of the series \`${commit}\`.`;
   const table = `${about}\n\n${tableOf(sorted)}`;
-  writeFileSync(document, fill(readFileSync(document, 'utf8'), { table }, 'bench:executed'));
+  writeFileSync(
+    document,
+    fill(readFileSync(document, 'utf8'), { table, model: modelTableOf(sorted) }, 'bench:executed'),
+  );
   mkdirSync(join(root, 'bench/results/paper'), { recursive: true });
   for (const panel of panelsOf(sorted))
     writeFileSync(join(root, `bench/results/paper/${panel.name}.svg`), `${await draw(panel)}\n`);

@@ -31,6 +31,8 @@ export async function applyPlan(
     objective: { kind: 'weighted' as const, alpha },
     latencyIn: 'end' as const,
     keepSpread: false,
+    // The paper makes all moves of a slot at once.
+    budgets: { nodesPerSlot: '100%' },
     strategy: SCHEMES[scheme].strategy,
   };
   const { plan } = await solve(named, options, engine, SOLVER_VERSION);

@@ -1,6 +1,6 @@
 import type { Size } from '../paper/configurations.ts';
 import { type Panel, sizeText } from '../paper/figures.ts';
-import { SCHEMES, type Scheme } from '../paper/measure.ts';
+import { type Measured, SCHEMES, type Scheme } from '../paper/measure.ts';
 import { type Estimate, estimate } from '../paper/statistics.ts';
 import type { Executed } from './run.ts';
 
@@ -10,6 +10,8 @@ export interface Row extends Executed {
   readonly locations: number;
   readonly seed: number;
   readonly scheme: Scheme;
+  /** For a baseline: our model's result on the same configuration. */
+  readonly model?: Measured;
 }
 
 const FIGURES: Readonly<Record<Size, string>> = { '32x10': '6', '100x27': '7' };
@@ -51,6 +53,29 @@ export function tableOf(rows: readonly Row[]): string {
     group.length,
     ...COLUMNS.map(([, key, digits]) => text(estimate(group.map((row) => row[key])), digits)),
   ]);
+  return markdownTable(head, lines);
+}
+
+const MODELLED = [
+  ['new pods', 'restarts'],
+  ['cost reduction, points', 'reductionPercent'],
+  ['limits kept, points', 'keptPercent'],
+] as const;
+
+/** The real scheduler's results less those of our model, paired by configuration. */
+export function modelTableOf(rows: readonly Row[]): string {
+  const lines = groupsOf(rows.filter(({ model }) => model)).map(([{ size, locations, scheme }, group]) => [
+    sizeText(size),
+    locations,
+    SCHEMES[scheme].label,
+    ...MODELLED.map(([, key]) =>
+      text(estimate(group.flatMap((row) => (row.model ? row[key] - row.model[key] : []))), 1),
+    ),
+  ]);
+  return markdownTable(['microservices × nodes', 'R', 'scheme', ...MODELLED.map(([name]) => name)], lines);
+}
+
+function markdownTable(head: readonly string[], lines: readonly (string | number)[][]): string {
   return [head, head.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
