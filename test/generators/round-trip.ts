@@ -8,8 +8,8 @@ import { type Answer, ROUND_TRIPS } from './answers.ts';
 const document: Document = JSON.parse(readFileSync(OPENAPI_FILE, 'utf8'));
 const SENT = reachable(
   document,
-  operationsOf(document.paths).flatMap(
-    ({ requestBody }) => requestBody?.content?.['application/json']?.schema ?? [],
+  operationsOf(document.paths).map(
+    ({ requestBody }) => requestBody?.content?.['application/json']?.schema ?? {},
   ),
 );
 
