@@ -160,7 +160,13 @@ function converted(objects: ObjectSet, given: Settings, options?: Options): Clus
   checkSettings(settings, [], errors);
   if (errors.total > 0) throw new InvalidInputError(inDocumentOrder(settings, '', [errors]));
   try {
-    return valid(prepareDump(objects, { ...settings, pools: nodeSelectorsOf(options ?? {}) }));
+    return valid(
+      prepareDump(objects, {
+        ...settings,
+        pools: nodeSelectorsOf(options ?? {}),
+        holdLocations: options?.holdLocations,
+      }),
+    );
   } catch (error) {
     throw asInvalid(error);
   }

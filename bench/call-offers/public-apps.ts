@@ -158,3 +158,12 @@ function roundTrips(regions: readonly string[]): NonNullable<Snapshot['latency']
   );
   return { pairs };
 }
+
+/** Tight limits: 5 ms to a store or cache, 100 ms to what is shared, and 15 ms otherwise. */
+export function withLimits({ calls = [], ...snapshot }: Snapshot): Snapshot {
+  const limitOf = (callee: string): number => {
+    if (SHARED.some(({ name }) => name === callee)) return 100_000;
+    return STORE.test(callee) || callee.includes('memcached') ? 5000 : 15_000;
+  };
+  return { ...snapshot, calls: calls.map((call) => ({ ...call, maxLatencyMicroseconds: limitOf(call.to) })) };
+}

@@ -23,7 +23,12 @@ export async function viewCluster(
   { mode, prices, prometheus, usage, policy, planning, terms: runPolicy }: AgentConfig,
   warn: (text: string) => void,
 ): Promise<ClusterView> {
-  const settings = { ...(await pricesOf({ prometheus }, warn)), ...prices, pools: planning?.options.pools };
+  const settings = {
+    ...(await pricesOf({ prometheus }, warn)),
+    ...prices,
+    pools: planning?.options.pools,
+    holdLocations: planning?.options.holdLocations,
+  };
   const state = await prepareLive(kube, settings, usage);
   // In report mode the agent has no permission to look at the gate.
   const impossible =

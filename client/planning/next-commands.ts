@@ -21,7 +21,7 @@ const DROPPED: Partial<Record<Report['next']['action'], Arguments>> = {
   'plan-cluster': FROM_CLUSTER,
   deploy: DEPLOYED,
   // With --right-size, the patches would hold every possible change instead of the needed ones.
-  patch: { 'right-size': undefined },
+  patch: { 'right-size': undefined, 'hold-locations': undefined },
 };
 /** Unsets the flags that do not serve a goal. */
 function flagsBeside(goal: Goal): Arguments {

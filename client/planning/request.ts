@@ -35,7 +35,12 @@ export async function readRequest(
     values.spot ||
     values.arm ||
     'openable' in chosenOptions(values);
-  const source = { ...values, prices: pricesFileOf(values), manifests };
+  const source = {
+    ...values,
+    prices: pricesFileOf(values),
+    manifests,
+    holdLocations: chosenOptions(values).holdLocations,
+  };
   const cluster = await seenForPlanning(source, terminal, pools, opensNodes ? undefined : deferOffers);
   if (manifests && cluster.origin === 'snapshot')
     throw new UsageError('--add needs a dump or a cluster, not a snapshot');

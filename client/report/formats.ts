@@ -4,6 +4,7 @@ import { basename, resolve } from 'node:path';
 import { resourcePath } from '../../server/resources.ts';
 import { oneLine } from '../../src/network/drawing.ts';
 import type { Report } from '../../src/planning/report/format.ts';
+import { HOLD_ORDER, isAboutHolds } from '../../src/planning/report/holds.ts';
 import { htmlReport } from '../../src/planning/report/html.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
 import { someOf } from '../../src/planning/report/wording.ts';
@@ -15,7 +16,8 @@ export function reportRenderer(
 ): ((report: Report) => string) | undefined {
   if (output === 'report') return (report) => `${JSON.stringify(report, null, 2)}\n`;
   if (output === 'markdown') return markdownReport;
-  if (output === 'patches') return patchesOf;
+  if (output === 'patches')
+    return (report) => (report.plan.options.holdLocations ? affinitiesOf : patchesOf)(report);
   if (output !== 'html') return undefined;
   // A package ships the template. A checkout rebuilds it when its source has changed.
   const builder = resourcePath('scripts/assets.ts');
@@ -25,6 +27,24 @@ export function reportRenderer(
   return (report) => htmlReport(template, report, names.length > 0 ? someOf(names, 80) : undefined);
 }
 
+function comment(line: string): string {
+  return `# ${oneLine(line, 2_000)}\n`;
+}
+
+/** Each patch ends with its release, as a comment. */
+function affinitiesOf({ holdPatches = [], warnings, plan }: Report): string {
+  const comments = [
+    ...(holdPatches.length > 0 ? [`${HOLD_ORDER}.`] : []),
+    ...warnings.filter(isAboutHolds).map(({ message }) => message),
+    ...(plan.holds?.unprotected ?? []).map(({ workloads }) => `Not protected: ${workloads.join(' -> ')}`),
+  ];
+  const documents = holdPatches.map(
+    ({ patch, release }) =>
+      `${patch}# To release it:\n${release.slice(release.indexOf('\nspec:') + 1).replaceAll(/^(?=.)/gm, '#   ')}`,
+  );
+  return [...comments.map(comment), ...documents].join('');
+}
+
 /** The patches, after comments on what their evidence lacks. */
 function patchesOf({ steps, warnings }: Report): string {
   const { changes = [], requires, notes = [] } = steps.find(({ id }) => id === 'right-size') ?? {};
@@ -32,8 +52,5 @@ function patchesOf({ steps, warnings }: Report): string {
     ...(changes.length > 0 ? [] : [requires ?? 'No lower request saves a node.', ...notes]),
     ...warnings.filter(({ code }) => code.startsWith('usage-')).map(({ message }) => message),
   ];
-  return [
-    ...comments.map((line) => `# ${oneLine(line, 2_000)}\n`),
-    ...changes.map(({ patch }) => patch),
-  ].join('');
+  return [...comments.map(comment), ...changes.map(({ patch }) => patch)].join('');
 }

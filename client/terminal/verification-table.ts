@@ -1,4 +1,5 @@
 import { counted } from '../../src/model/values/counted.ts';
+import { someOf } from '../../src/planning/report/wording.ts';
 import type { Verification } from '../verify/verify.ts';
 import { textTable } from './text-table.ts';
 
@@ -16,6 +17,7 @@ export function verificationTable({
   emptied,
   cost,
   bill,
+  limits,
   added,
   replicas,
   workloads,
@@ -38,6 +40,7 @@ export function verificationTable({
     `Replicas  ${replicas.planned} when planned, ${replicas.now} now`,
     `Moved     ${workloads.length - elsewhere.length} of ${counted(workloads.length, 'workloads')} run where the plan put them`,
   ];
+  if (limits) lines.push(limitsLine(limits));
   if (withoutPrice.length > 0) lines.push(`No price  ${withoutPrice.join(', ')}`);
   if (added.length > 0)
     lines.push(`New       ${counted(added.length, 'nodes')} added since the plan: ${added.join(', ')}`);
@@ -52,6 +55,10 @@ export function verificationTable({
     ...table(['Emptied node', 'Now'], nodes),
     ...table(['Workload', 'Missing from', 'Found on'], elsewhere),
   ].join('\n')}\n`;
+}
+
+function limitsLine({ total, met, missed }: NonNullable<Verification['limits']>): string {
+  return `Latency   ${met} of ${counted(total, 'limits')} met now${met < total ? `; missed: ${someOf(missed, 60)}` : ''}`;
 }
 
 function table(heading: readonly string[], rows: readonly (readonly string[])[]): string[] {

@@ -1,5 +1,7 @@
 import { isItemized } from '../../src/model/bill/statement.ts';
 import { billFor } from '../../src/model/check/bill.ts';
+import { indexSnapshot } from '../../src/model/check/indexed-snapshot.ts';
+import { limitsMet } from '../../src/model/check/missed-limits.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import {
@@ -11,6 +13,7 @@ import {
 } from '../../src/model/replicas/placement.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { type Node, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { carriedBy, underRules } from '../../src/rules/under-rules.ts';
 import { withNetwork } from '../cluster/network.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 
@@ -40,6 +43,8 @@ export interface Verification {
    * for the pods as they are, at the planned volumes. `now` is absent if the plan had commitments and the prices lack them.
    */
   readonly bill?: { readonly before: string; readonly promised: string; readonly now?: string };
+  /** The latency limits of the plan's calls and paths, for the pods as they are. They do not decide the outcome. */
+  readonly limits?: { readonly total: number; readonly met: number; readonly missed: readonly string[] };
   /** Nodes added since the plan. They may have replaced an emptied one. */
   readonly added: readonly string[];
   /** Replicas of all workloads. */
@@ -76,11 +81,13 @@ export function verify(plan: Plan, snapshot: Snapshot, outstayed: readonly strin
   const cost = costNow(plan, snapshot);
   const bill = billNow(plan, snapshot);
   const known = nodesOf(plan);
+  const limits = limitsMet(indexSnapshot(underRules(snapshot, carriedBy(plan))));
   return {
     outcome: outcomeOf(states, { ...cost, ...(bill && { now: undefined, ...bill }) }),
     emptied: states,
     cost,
     ...(bill && { bill }),
+    ...(limits.total > 0 && { limits }),
     added: [...existing].filter((node) => !known.has(node)).sort(byName),
     replicas: {
       planned: plan.placement

@@ -2,6 +2,7 @@
 import { checkRule } from '../model/check/index.ts';
 import { type Options, resolveOptions } from '../model/options.ts';
 import type { Plan } from '../model/plan.ts';
+import { ownerKey } from '../model/replicas/owners.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Rule, Violation } from '../model/violation.ts';
 import type { RunScope } from './run-scope.ts';
@@ -83,11 +84,18 @@ function failingScenarios(
   }));
   const cluster = { ...snapshot, nodes };
   const staying = new Set(nodes.map(({ name }) => name)).difference(new Set([...drain, ...idle, ...added]));
-  const goal = { reserve: reserve?.parts, keep: { nodes: [...staying] }, drain: { nodes: [...required] } };
+  const goal = {
+    reserve: reserve?.parts,
+    holdLocations: reserve?.held !== undefined,
+    keep: { nodes: [...staying] },
+    drain: { nodes: [...required] },
+  };
+  // A run's view lacks the autoscalers, so the plan says which workloads need local room.
+  const held = new Set(reserve?.held?.map((owner) => `hold ${owner}`));
   return checkRule('reserve', cluster, resolveOptions(cluster, { ...options, ...goal }), {
     slots: withCurrentSlots(slots, cluster),
     reserve: { nodes: [], witnesses },
-  });
+  }).filter(({ subject }) => !subject.startsWith('hold ') || held.has(ownerKey(subject)));
 }
 
 /** The nodes that may stay in use for the reserve, in the order of their first moves. */

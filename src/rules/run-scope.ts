@@ -3,6 +3,7 @@ import { goalOf } from '../model/options/goals.ts';
 import { withOpenable } from '../model/options/openable.ts';
 import type { ReserveParts } from '../model/options/reserve.ts';
 import type { Plan } from '../model/plan.ts';
+import { ownerKey } from '../model/replicas/owners.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
 import type { Node, Snapshot } from '../model/snapshot.ts';
 import { movesOf } from './slot-check.ts';
@@ -20,6 +21,8 @@ export interface RunScope {
   readonly reserve?: {
     readonly parts: ReserveParts;
     readonly spare: readonly string[];
+    /** With `holdLocations`: the owners for whose rollouts the plan keeps room in their own locations. */
+    readonly held?: readonly string[];
     /** Whether it also limits the moves off `required`. A default reserve yields to those. */
     readonly isStated?: boolean;
   };
@@ -44,11 +47,16 @@ export function scopeOf(plan: Plan, snapshot: Snapshot): RunScope {
   // A named node counts even if it is empty already, or if the plan cannot empty it yet.
   const drain = new Set([...emptied, ...(required?.nodes ?? [])]);
   const isStated = goalOf(plan.options) === 'evacuate' || plan.rules?.options?.reserve !== undefined;
+  const held = plan.holds?.workloads.flatMap(({ workload, room }) =>
+    room === 'autoscaled' ? [] : ownerKey(workload),
+  );
   return {
     drain: [...drain],
     required: required?.nodes,
     idle: [...removable].filter((name) => !drain.has(name) && !targets.has(name)),
     open,
-    ...(reserve && { reserve: { parts: reserve, spare, ...(isStated && { isStated }) } }),
+    ...(reserve && {
+      reserve: { parts: reserve, spare, ...(held && { held }), ...(isStated && { isStated }) },
+    }),
   };
 }

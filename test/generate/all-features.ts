@@ -63,6 +63,7 @@ export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
     ...(restarts && drawnRestarts(inner)),
     ...(isRouted && { keepLoad: inner % 4 > 0 }),
     ...(inner % 11 === 2 && { keepLatency: true, latencyFloorMicroseconds: inner % 3000 }),
+    ...(inner % 3 === 1 && { holdLocations: true }),
     ...(inner % 13 === 3 && { keepZoneBalance: true }),
     ...(isEvictable && inner % 4 > 0 && { restarts: 'evictable' as const }),
     ...(openable.length > 0 && { openable }),

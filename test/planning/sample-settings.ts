@@ -95,6 +95,7 @@ export const SAMPLE_SETTINGS: Record<keyof PlanningSettings, Sample> = {
   steps: { value: ['spot', 'arm'], text: 'spot,arm', flags: ['--steps', 'spot,arm'] },
   keepLatency: on('--keep-latency'),
   latencyFloorMicroseconds: scalar('--latency-floor', 2000),
+  holdLocations: on('--hold-locations'),
   keepZoneBalance: on('--keep-zone-balance'),
   keepMajority: on('--allow-majority', false),
   keepLoad: on('--allow-overload', false),

@@ -24,13 +24,20 @@ const PLAIN = [
  * moves are not checked: strategy, binding, warnings, a policy's unreached moves, work, the request's digest and
  * the solver version. A bound is only checked to be possible.
  */
-export function claims({ plan, options, recomputed, network, snapshotDigest }: CheckContext): Violation[] {
+export function claims({
+  plan,
+  options,
+  recomputed,
+  network,
+  holds,
+  snapshotDigest,
+}: CheckContext): Violation[] {
   const blocks: Difference[] = [
     ...(plan.options === undefined ? [] : differences(plan.options, options, ['options'])),
     ...PLAIN.flatMap((field) =>
       plan[field] === undefined ? [] : differences(plan[field], recomputed()[field] ?? [], [field]),
     ),
-    ...networkDifferences({ plan, network }),
+    ...networkDifferences({ plan, network, holds }),
     ...(plan.bill === undefined
       ? []
       : differences({ whole: recomputed().bill.whole, ...plan.bill }, recomputed().bill, ['bill'])),
@@ -69,8 +76,13 @@ export function claims({ plan, options, recomputed, network, snapshotDigest }: C
   return violations;
 }
 
-function networkDifferences({ plan, network }: Pick<CheckContext, 'plan' | 'network'>): Difference[] {
-  return plan.network ? differences(plan.network, network?.() ?? {}, ['network']) : [];
+function networkDifferences({
+  plan,
+  ...found
+}: Pick<CheckContext, 'plan' | 'network' | 'holds'>): Difference[] {
+  return (['network', 'holds'] as const).flatMap((field) =>
+    plan[field] ? differences(plan[field], found[field]?.() ?? {}, [field]) : [],
+  );
 }
 
 function violation(slot: number, { pointer, message }: Difference): Violation {

@@ -1,6 +1,6 @@
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { plainExcess } from './latency-excess.ts';
-import type { Placement } from './placements.ts';
+import { type Placement, startPlacement } from './placements.ts';
 import { worstChains } from './worst-chain.ts';
 
 export interface Missed {
@@ -27,4 +27,15 @@ export function missedLimits(
       return { workloads, limit, latency: isUnknown ? Number.POSITIVE_INFINITY : longest };
     }),
   ].filter(({ limit, latency }) => latency > limit);
+}
+
+/** The stated limits of a snapshot as it is, and the names of those that it misses. */
+export function limitsMet(indexed: IndexedSnapshot): { total: number; met: number; missed: string[] } {
+  const { calls, paths, network, workloads } = indexed;
+  const missed = missedLimits(
+    indexed,
+    startPlacement(indexed, (node) => network.of[node]),
+  ).map((limit) => limit.workloads.map((w) => workloads[w].key).join(' -> '));
+  const total = calls.length + paths.length;
+  return { total, met: total - missed.length, missed };
 }

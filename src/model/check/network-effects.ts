@@ -115,7 +115,7 @@ export function networkEffects(
 }
 
 /** The mean of a value over the connections of a call. */
-function meanOf(
+export function meanOf(
   network: Network,
   call: CallFacts,
   placed: Placement,

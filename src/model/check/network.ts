@@ -10,6 +10,8 @@ export interface Network {
   /** The zones for routing, [node] and [location]. */
   readonly zoneOfNode?: readonly string[];
   readonly zones?: readonly string[];
+  /** [location] */
+  readonly names?: readonly string[];
   delay(from: number, to: number): number;
   /** Least latency to any of some locations. */
   least(from: number, to: ReadonlySet<number>): number;
@@ -43,6 +45,7 @@ export function network(
   return {
     locations: numbers.size,
     of,
+    names: [...numbers.keys()],
     zoneOfNode: nodes.map(zoneOf),
     zones: [...zonesOfLocations(nodes).values()],
     delay: (from, to) => known[from].get(to) ?? Number.POSITIVE_INFINITY,

@@ -49,3 +49,9 @@ export function resolveReserve(reserve: Reserve = 'none'): ReserveParts | undefi
     ...(nodes && { nodes: [...new Set(nodes)].sort() }),
   };
 }
+
+export const HoldLocations = z
+  .boolean()
+  .describe(
+    'List in `holds` the locations that workloads must keep so that latency limits and traffic costs outlast rollouts. The reserve keeps room for those rollouts in these locations, unless it is `none`. Default false.',
+  );

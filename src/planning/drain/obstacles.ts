@@ -6,6 +6,7 @@ import { withoutPlaceholders } from '../../model/options/placeholders.ts';
 import { type Options, resolveOptions } from '../../model/options.ts';
 import type { Move, Plan } from '../../model/plan.ts';
 import { formatUnits, resourceUnits } from '../../model/quantity.ts';
+import { isHeld } from '../../model/scheduling/holds.ts';
 import { ZONE } from '../../model/scheduling/pod-selection.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
@@ -52,6 +53,14 @@ const PLACEMENT_RULES: readonly { cause: Rule; advice: string; without: (workloa
         ...workload,
         affinity: { ...workload.affinity, podAntiAffinity: undefined },
       }),
+    },
+    {
+      cause: 'node-affinity',
+      advice: 'release the hold on its locations',
+      without: (workload) =>
+        isHeld(workload)
+          ? { ...workload, affinity: { ...workload.affinity, nodeAffinity: undefined } }
+          : workload,
     },
     {
       cause: 'node-affinity',

@@ -2,6 +2,7 @@
 
 import { withCause } from '../older-files.ts';
 import type { Report, Risk } from './format.ts';
+import { holdFindings } from './holds.ts';
 import { NAMES } from './risks.ts';
 import { localRoutingLines } from './traffic.ts';
 import { isMixed, joinedWarnings } from './warning-text.ts';
@@ -60,6 +61,7 @@ export function findingsOf(report: Report): { title: string; messages: string[] 
     'Rules this plan breaks': messages(plan.violations ?? []),
     'Unmet demands': messages([...(plan.unmet ?? []), ...(plan.unreached ?? [])]),
     'Services that should route locally': localRoutingLines(report),
+    ...holdFindings(report),
     Notes: notesOf(report, 200),
     'What the manifests change': messages(warnings.filter(isManifestChange)),
     'Rules already broken': messages(plan.inherited),

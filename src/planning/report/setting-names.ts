@@ -18,6 +18,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
     agent: 'planning.communicationPrice: $',
   },
   '--headroom': { page: 'the option headroom', agent: 'planning.headroom' },
+  '--hold-locations': { page: 'the option holdLocations', agent: 'planning.holdLocations: true' },
   '--ignore-pending': { page: 'the option keepRoom: false', agent: 'planning.keepRoom: false' },
   '--keep $': { page: '"Plan with this node kept" for $', agent: 'planning.keep: [$]' },
   '--keep': { page: '"Plan with this node kept"', agent: 'planning.keep' },

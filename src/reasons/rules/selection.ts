@@ -1,4 +1,6 @@
 /** Lifting the rules about which nodes a workload may use. */
+
+import { isHeld } from '../../model/scheduling/holds.ts';
 import { matchesAnyTerm, requiredTerms, untolerated } from '../../model/scheduling/node-selection.ts';
 import type { Node, Workload } from '../../model/snapshot.ts';
 import { keysWhere, type LiftRule, withSubjects, workloadOf } from '../lift-rule.ts';
@@ -22,7 +24,7 @@ export const nodeAffinity: LiftRule = {
   words(request, subject) {
     const workload = workloadOf(request, subject);
     const nodes = request.snapshot.nodes.filter((node) => workload && !isSelected(workload, node));
-    return `${listed(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'does' : 'do'} not match the node selector or affinity of ${subject}`;
+    return `${listed(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'does' : 'do'} not match the ${workload && isHeld(workload) ? 'hold, ' : ''}node selector or affinity of ${subject}`;
   },
 };
 

@@ -1,7 +1,7 @@
 /** Lifting the options about slots and nodes. */
 
+import { reserveIn } from '../../model/options/choices.ts';
 import { evacuatedNodes } from '../../model/options/node-choice.ts';
-import { resolveReserve } from '../../model/options/reserve.ts';
 import { DEFAULT_KEEP_SPREAD, resolveOptions } from '../../model/options.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countsOf } from '../../model/replicas/placement.ts';
@@ -100,7 +100,7 @@ export const headroom: LiftRule = {
 /** Lifting turns the reserve off. */
 export const reserve: LiftRule = {
   rule: 'reserve',
-  subjects: ({ options }) => (resolveReserve(options.reserve) ? ['reserve'] : []),
+  subjects: ({ options }) => (reserveIn(options) ? ['reserve'] : []),
   lift: ({ snapshot, options }, subjects) => ({
     snapshot,
     options: subjects.has('reserve') ? { ...options, reserve: 'none' } : options,

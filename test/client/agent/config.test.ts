@@ -102,3 +102,11 @@ test.each([
 ])('%j with the policy %j says what to change', (config, policy, message) => {
   expect(() => read(config, policy)).toThrow(message);
 });
+
+test('networkFile is read beside the configuration, and its errors name the file', () => {
+  writeFileSync(join(folder, 'network.yaml'), 'calls: [{ from: shop/web, to: shop/db }]');
+  expect(read({ networkFile: 'network.yaml' }).statedNetwork?.calls).toHaveLength(1);
+  writeFileSync(join(folder, 'network.yaml'), 'calls: [{ from: shop/web }]');
+  expect(() => read({ networkFile: 'network.yaml' })).toThrow(/network\.yaml/);
+  expect(() => read({ planning: { network: 'network.yaml' } })).toThrow(/as networkFile/);
+});

@@ -1,5 +1,6 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Service } from '../../../client/agent/service.ts';
+import { statusText } from '../../../client/agent/status.ts';
 import { TriggerLimits } from '../../../client/agent/trigger-limits.ts';
 import * as outbound from '../../../server/outbound/fetch.ts';
 import { slowZoneSnapshot } from '../../generate/slow-zone.ts';
@@ -14,7 +15,7 @@ afterEach(() => {
 test.each([
   [undefined, ['default/web']],
   ['5%', []],
-])('with the override %s, a new miss leaves %j in the cooldown', async (cooldownOverride, earlier) => {
+])('with the override %s, a miss leaves %j in the cooldown', async (cooldownOverride, earlier) => {
   const movedAt: Record<string, number> = { 'default/web': 0 };
   const options = { keepZoneBalance: true, keepLatency: true, minimumSaving: { plan: '1%' } };
   const limits = new TriggerLimits(
@@ -42,7 +43,7 @@ test.each([
   limits.notePlan();
   limits.noteMissed(slowZoneSnapshot(), ['web']);
   movedAt['default/api'] = 11 * MINUTE;
-  expect((await at(20)).recentlyMoved).toEqual([...earlier, 'default/api']);
+  expect((await at(20)).recentlyMoved).toEqual(cooldownOverride ? [] : [...earlier, 'default/api']);
   expect((await at(72)).recentlyMoved).toEqual([]);
   expect(limits.awaited).toEqual(['default/web', 'default/api']);
   await at(131);
@@ -60,4 +61,19 @@ test('a service that refuses the limits gets the observations alone', async () =
   const service = new Service({ url: 'http://service.invalid', deployment: 'shop' }, undefined);
   expect(await service.observe([], { options: { maxMoves: 1 } }, warn)).toEqual({ outcome: 'kept' });
   expect(warn.mock.calls).toEqual([[expect.stringContaining('cooldown')]]);
+});
+
+test('the status names the override only while a missed target waits for a cooldown', () => {
+  const status = {
+    mode: 'approve',
+    at: 0,
+    interval: 0,
+    reason: { code: 'Running', detail: '' },
+    backOffs: [],
+    cordoned: [],
+  } as const;
+  const textOf = (more: object) =>
+    statusText({ ...status, missedTargets: [{ name: 'web', microseconds: 1, ...more }] }, 0);
+  expect(textOf({ isCoolingDown: true })).toContain('policy.cooldownOverride');
+  expect(textOf({})).not.toContain('cooldownOverride');
 });

@@ -13,6 +13,7 @@ import { runClient } from '../client.ts';
 import { isReady, type Pod } from '../pods.ts';
 import { areOwnersSettled, type Customize, until } from '../scene.ts';
 import { QUICK_PODS } from '../stages.ts';
+import { HOLDS } from './holds.ts';
 import { APPS, assertExit, DEFAULT_PODS, type Driver, type Scenario } from './scenario.ts';
 
 const ZONES = ['east', 'north', 'west'];
@@ -154,6 +155,7 @@ export function dayAfter(seed: number): Scenario[] {
     play: (user) => consolidate(user).then(() => operate(user)),
   });
   return [
+    HOLDS,
     afterPlan(9, 'a node drains and all Deployments restart', (user) =>
       drain(user, 0).then(() => restartAll(user)),
     ),

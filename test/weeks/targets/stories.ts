@@ -10,7 +10,12 @@ export function slowZone(seed: number, autoscaler: TargetScenario['autoscaler'])
   return {
     ...{ seed, autoscaler, nodes: 12, fixed: 0, hours: 2 },
     ...{ target: 25, ownTime: 10, roundTrips: LINKS.belowFloor, slowFrom: 60 },
-    policy: { ...(autoscaler !== 'none' && policyBeside(autoscaler)), workLimit: WORK_LIMIT },
+    // The guide to response times sets the override.
+    policy: {
+      cooldownOverride: '5%',
+      ...(autoscaler !== 'none' && policyBeside(autoscaler)),
+      workLimit: WORK_LIMIT,
+    },
   };
 }
 

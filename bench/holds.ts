@@ -1,0 +1,152 @@
+/** `npm run bench -- holds cost|releases KIND:NODES:SEED…`. bench/results/holds.md has the method. */
+import { oneOf, readFlags } from '../client/terminal/flags.ts';
+import type { Plan } from '../src/model/plan.ts';
+import { nodesToRemove } from '../src/model/scheduling/removable.ts';
+import type { Snapshot, Workload } from '../src/model/snapshot.ts';
+import { sum } from '../src/solver/sum.ts';
+import { mulberry32 } from '../test/generate/random.ts';
+import { publicApps, withLimits } from './call-offers/public-apps.ts';
+import { measure, median, printRow } from './fleets/measure.ts';
+
+const [PRICE, WORK_LIMIT] = ['0.000002', 1_000_000];
+const { values, positionals } = readFlags(process.argv.slice(2), { 'node-loss': { type: 'boolean' } });
+const [part, ...names] = positionals;
+
+function inputOf(name: string): Snapshot {
+  const [kind, nodes, seed] = name.split(':');
+  return withLimits(publicApps(Number(nodes), kind === 'hubs', mulberry32(7919 * Number(seed))));
+}
+
+function savingOf({ nodes }: Snapshot, plan: Plan): number {
+  const removed = nodesToRemove(plan);
+  const priceOf = (some: Snapshot['nodes']): number =>
+    sum(some.map(({ pricePerHour }) => Number(pricePerHour)));
+  return (100 * priceOf(nodes.filter(({ name }) => removed.includes(name)))) / priceOf(nodes);
+}
+
+/** The movable workloads for which no remaining node of their own locations has room for one more pod. */
+function withoutRoom({ nodes, workloads }: Snapshot, plan: Plan): number {
+  const placed = new Map(plan.placement.map((each) => [each.workload, each.nodes]));
+  const countOn = (node: string, { name }: Workload): number => placed.get(`default/${name}`)?.[node] ?? 0;
+  const amounts = (given: Workload['requests']): number[] =>
+    ['cpu', 'memory'].map((name) => Number.parseInt(`${given[name]}`, 10));
+  const removed = nodesToRemove(plan);
+  const kept = nodes
+    .filter(({ name }) => !removed.includes(name))
+    .map(({ name, location, allocatable }) => ({
+      ...{ name, location },
+      free: amounts(allocatable).map(
+        (all, k) => all - sum(workloads.map((each) => countOn(name, each) * amounts(each.requests)[k])),
+      ),
+    }));
+  return workloads.filter((workload) => {
+    const own = kept.filter(({ name }) => countOn(name, workload) > 0).map(({ location }) => location);
+    const fits = kept.some(
+      ({ location, free }) =>
+        own.includes(location) && amounts(workload.requests).every((amount, k) => amount <= free[k]),
+    );
+    return workload.movable !== false && !fits;
+  }).length;
+}
+
+const heldIn = ({ holds }: Plan, strength: string): string[] =>
+  holds?.workloads.flatMap((each) => (each.strength === strength ? each.workload : [])) ?? [];
+
+async function cost(): Promise<void> {
+  const options = {
+    communicationPrice: PRICE,
+    workLimit: WORK_LIMIT,
+    reserve: { rollouts: true, nodeLoss: values['node-loss'] },
+  };
+  await measure(inputOf('regions:9:1'), { ...options, holdLocations: true });
+  printRow('Input', 'Workloads', 'Without local room', 'Saving, %', 'CPU ratio', 'Limits', 'Unprotected');
+  const [losses, ratios]: number[][] = [[], []];
+  for (const name of names) {
+    const snapshot = inputOf(name);
+    const runs = [
+      await measure(snapshot, options),
+      await measure(snapshot, { ...options, holdLocations: true }),
+    ];
+    const savings = runs.map(({ plan }) => savingOf(snapshot, plan));
+    const [ratio, { calls, holds }] = [runs[1].seconds / runs[0].seconds, runs[1].plan];
+    losses.push(savings[0] - savings[1]);
+    ratios.push(ratio);
+    printRow(
+      name,
+      snapshot.workloads.length,
+      runs.map(({ plan }) => withoutRoom(snapshot, plan)).join(' → '),
+      savings.map((each) => each.toFixed(1)).join(' → '),
+      ratio,
+      calls.limited,
+      holds?.unprotected.length ?? 0,
+    );
+  }
+  console.log(
+    `Medians: ${median(losses).toFixed(1)} points of saving, ${median(ratios).toFixed(2)} times the CPU`,
+  );
+}
+
+async function releases(): Promise<void> {
+  // These modules bundle the client when they load.
+  const { Bed } = await import('../test/cluster/bed.ts');
+  const { holdAndRelease, quickRollouts } = await import('../test/cluster/busy/holds.ts');
+  const { Driver } = await import('../test/cluster/busy/scenario.ts');
+  const bed = new Bed();
+  printRow(
+    'Input',
+    'Saving, %',
+    'Required',
+    'Preferred',
+    'Limits',
+    'Named',
+    'Broken',
+    'Broken, not named',
+    'Stalled: required',
+    'Stalled: other',
+  );
+  try {
+    for (const name of names) {
+      const drawn = inputOf(name);
+      const snapshot = {
+        ...drawn,
+        nodes: drawn.nodes.map((node) => ({ ...node, pricePerHour: `${node.pricePerHour}` })),
+      };
+      const flags = [
+        '--communication-price',
+        PRICE,
+        '--work-limit',
+        `${WORK_LIMIT}`,
+        '--nodes-per-slot',
+        '100%',
+      ];
+      const { plan, broken, stalled } = await bed.play(
+        snapshot,
+        (cluster) => holdAndRelease(new Driver(cluster), cluster.kubeconfig, snapshot, ...flags),
+        quickRollouts,
+      );
+      const named = new Set(
+        [...(plan.holds?.unprotected ?? []), ...(plan.network?.missed ?? [])].map(({ workloads }) =>
+          workloads.join(' -> '),
+        ),
+      );
+      const required = heldIn(plan, 'required');
+      const blocked = stalled.filter((each) => required.includes(`default/${each}`)).length;
+      printRow(
+        name,
+        savingOf(snapshot, plan).toFixed(1),
+        required.length,
+        heldIn(plan, 'preferred').length,
+        plan.calls.limited,
+        named.size,
+        broken.map(({ length }) => length).join(', '),
+        new Set(broken.flat()).difference(named).size,
+        blocked,
+        stalled.length - blocked,
+      );
+    }
+  } finally {
+    await bed.stop();
+  }
+}
+
+await { cost, releases }[oneOf('part', part, ['cost', 'releases'] as const)]();

@@ -1,0 +1,119 @@
+/** What rollouts can undo of a plan: limits that it meets, and the cost and speed of its calls. */
+import { hourlyCharge } from '../../bill/tariff.ts';
+import { memoized } from '../../values/memoized.ts';
+import type { CallFacts } from '../call-facts.ts';
+import { callerLatency } from '../latency-excess.ts';
+import type { LimitedCall } from '../limited-calls.ts';
+import { meanOf } from '../network-effects.ts';
+import type { Placement } from '../placements.ts';
+import type { Counts } from '../routing.ts';
+import { worstChains } from '../worst-chain.ts';
+import type { Drift } from './drift.ts';
+import { NEAR_MICROSECONDS } from './local-room.ts';
+
+/** A rise of the traffic charges is notable from this share of the bill. */
+const NOTABLE_SHARE = 0.05;
+
+export interface ExposedLimit {
+  readonly workloads: readonly number[];
+  /** Those whose rollout can break it. */
+  readonly loose: readonly number[];
+}
+
+/** The limits that the plan meets, and that some placement breaks. @param within the locations that each workload may use */
+export function exposedLimits(drift: Drift, within: Placement): ExposedLimit[] {
+  const { network, calls, paths } = drift.indexed;
+  const { planned } = drift;
+  const setOf = memoized((counts: Counts) => new Set(counts.keys()));
+  const worst = (call: Pick<LimitedCall, 'nearest' | 'route'>, callers: Counts, callees: Counts): number => {
+    let most = 0;
+    for (const g of callers.keys())
+      if (Number.isFinite(most)) most = Math.max(most, callerLatency(network, call, g, setOf(callees)));
+    return most;
+  };
+  const worstPair = memoized((callers: Counts) =>
+    memoized((callees: Counts) => worst({ nearest: false }, callers, callees)),
+  );
+  const isLoose = (workload: number): boolean => within(workload) !== planned(workload);
+  const ofCalls = calls.flatMap((call): ExposedLimit[] => {
+    const { from, to, limit, isUnstated, nearest, route } = call;
+    const now = worst(call, planned(from), planned(to));
+    if (route === 'node-local' || (now > limit && !isUnstated)) return [];
+    // A caller that chooses a near callee depends on one being there.
+    const chooses = nearest || route !== undefined;
+    const keepsChoice = chooses && drift.staysEverywhere(to, within(to));
+    const later = keepsChoice ? worst(call, within(from), within(to)) : worstPair(within(from))(within(to));
+    if (later <= Math.max(limit, now, isUnstated ? NEAR_MICROSECONDS : 0)) return [];
+    return [
+      {
+        workloads: [from, to],
+        loose: [from, to].filter((w) => isLoose(w) || (w === to && chooses && !keepsChoice)),
+      },
+    ];
+  });
+  const ofPaths = paths.flatMap(({ workloads, limit, starts }): ExposedLimit[] => {
+    const isMet = (placed: Placement): boolean => {
+      const { longest, isUnknown } = worstChains(
+        network,
+        workloads.map((w) => setOf(placed(w))),
+        starts,
+      );
+      return !isUnknown && longest <= limit;
+    };
+    return isMet(planned) && !isMet(within) ? [{ workloads, loose: workloads.filter(isLoose) }] : [];
+  });
+  return [...ofCalls, ...ofPaths];
+}
+
+export interface ExposedCosts {
+  /** The expected rise of the traffic charges, in 10⁻¹² of the currency per hour. Undefined unless it is notable. */
+  readonly traffic: number | undefined;
+  /** The same for the mean round trip, in microseconds. */
+  readonly roundTrip: number | undefined;
+  readonly loose: readonly number[];
+}
+
+/**
+ * Assumes that new pods spread evenly over the nodes that they may use.
+ * @param bill the plan's whole bill, in 10⁻¹² of the currency per hour
+ */
+export function exposedCosts(drift: Drift, within: Placement, bill: bigint): ExposedCosts {
+  const { network, allCalls = [], traffic, bill: prices } = drift.indexed;
+  const isLoose = (workload: number): boolean => within(workload) !== drift.planned(workload);
+  const calls =
+    traffic || prices.traffic
+      ? allCalls.filter(({ from, to, stress }) => stress > 0n && (isLoose(from) || isLoose(to)))
+      : [];
+  const loose = new Set<number>();
+  const riseOf = (
+    valueOf: (g: number, h: number) => number,
+    weightOf: (call: CallFacts) => number,
+    notable: number,
+  ): number | undefined => {
+    const known = memoized((_: Counts) => memoized((__: Counts) => new Map<string, number>()));
+    const rises = calls.map((call) => {
+      // A callee that is not in every location that it may use has no replica near some callers.
+      const later =
+        isLoose(call.to) && call.route !== 'node-local'
+          ? { ...call, nearest: false, route: undefined }
+          : call;
+      const [means, kind] = [known(within(call.from))(within(call.to)), `${later.nearest} ${later.route}`];
+      const mean = means.get(kind) ?? meanOf(network, later, within, valueOf);
+      means.set(kind, mean);
+      return weightOf(call) * (mean - meanOf(network, call, drift.planned, valueOf));
+    });
+    const total = rises.reduce((sum, rise) => sum + rise, 0);
+    if (total <= notable) return undefined;
+    for (const { from, to } of calls.filter((_, i) => rises[i] > 0)) loose.add(from).add(to);
+    return total;
+  };
+  const stress = allCalls.reduce((sum, call) => sum + Number(call.stress), 0);
+  const gigabytes = (call: CallFacts): number => Number(hourlyCharge(call.stress, 10n ** 9n, 1n)) / 1e9;
+  const { price } = prices.traffic ?? {};
+  return {
+    traffic: price && riseOf((g, h) => Number(price(g, h)), gigabytes, NOTABLE_SHARE * Number(bill)),
+    roundTrip:
+      traffic && riseOf(traffic.roundTrip, (call) => Number(call.stress) / stress, NEAR_MICROSECONDS),
+    loose: [...loose].filter(isLoose),
+  };
+}
