@@ -3,7 +3,7 @@ import { indexSnapshot } from '../model/check/indexed-snapshot.ts';
 import { missedLimits } from '../model/check/missed-limits.ts';
 import { bothPlacements } from '../model/check/network-effects.ts';
 import { latencyTable } from '../model/network/latency-table.ts';
-import { NO_LIMIT } from '../model/options/keep-latency.ts';
+import { DEFAULT_LATENCY_FLOOR, NO_LIMIT } from '../model/options/keep-latency.ts';
 import type { Target } from '../model/options/target.ts';
 import { type Node, refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
 import { callDelays } from '../network/target-delays.ts';
@@ -14,6 +14,21 @@ export function missedIn(snapshot: Snapshot): Set<string> {
   const indexed = indexSnapshot(snapshot);
   const missed = missedLimits(indexed, bothPlacements(indexed, [])[0]);
   return new Set(missed.map(({ workloads }) => nameOf(workloads.map((w) => indexed.workloads[w].key))));
+}
+
+/** What a run records at its start: the missed limits, with the floor as that of each call without one. */
+export function missedAtFloor(snapshot: Snapshot, floor = DEFAULT_LATENCY_FLOOR): string[] {
+  const calls = snapshot.calls?.map((call) => ({
+    ...call,
+    maxLatencyMicroseconds: call.maxLatencyMicroseconds ?? floor,
+  }));
+  return [...missedIn({ ...snapshot, calls })];
+}
+
+interface Beginning {
+  readonly start: Target;
+  readonly sourceNodes?: readonly Node[];
+  readonly missedAtStart?: readonly string[];
 }
 
 function nameOf(workloads: readonly string[]): string {
@@ -27,7 +42,7 @@ function nameOf(workloads: readonly string[]): string {
  */
 export function limitsHeldBefore(
   current: Snapshot,
-  { start, sourceNodes = [] }: { readonly start: Target; readonly sourceNodes?: readonly Node[] },
+  { start, sourceNodes = [], missedAtStart }: Beginning,
   floor?: number,
 ): Network | undefined {
   if (!current.calls && !current.paths) return undefined;
@@ -43,10 +58,13 @@ export function limitsHeldBefore(
     replicas: initial.get(workloadKey(each)) ?? each.replicas,
   }));
   const before = { ...current, nodes: [...nodes.values()], workloads };
-  const [missed, table] = [missedIn(before), latencyTable(before)];
+  // Others may have moved a workload since, which only the run's record shows.
+  const slow = new Set(missedAtStart ?? missedAtFloor(before, floor));
+  const [missed, table] = [missedIn(before).intersection(slow), latencyTable(before)];
   const delayOf = callDelays(before, (a, b) => table.get(a, b) ?? NO_LIMIT, 0);
   const calls = (current.calls ?? []).flatMap((call) => {
-    const limit = call.maxLatencyMicroseconds ?? Math.max(floor ?? NO_LIMIT, delayOf(call).slowest);
+    const earlier = slow.has(nameOf([call.from, call.to])) ? delayOf(call).slowest : 0;
+    const limit = call.maxLatencyMicroseconds ?? Math.max(floor ?? NO_LIMIT, earlier);
     return limit >= NO_LIMIT || missed.has(nameOf([call.from, call.to]))
       ? []
       : { ...call, maxLatencyMicroseconds: limit };

@@ -149,6 +149,17 @@ export const ENDINGS: readonly Story[] = [
       scene.assertSaid(/Stopped: no pod needs the room/);
     },
   ),
+  story(
+    'a rollback stays near a caller that others have moved',
+    { ...FAR, c: [1] },
+    { api: ['a'], web: ['c', 100, DATABASE] },
+    async (scene) => {
+      await scene.plan('--network', NEAR);
+      await scene.apply('--commit');
+      for (const pod of scene.site.cluster.pods) scene.editPod(pod, { nodeName: 'b' });
+      assert.deepEqual([await scene.run(rollback), scene.at('api')], [0, 'b']);
+    },
+  ),
   story('a partial rollback keeps a latency limit', FAR, SHOP, async (scene) => {
     await scene.plan('--network', NEAR);
     await scene.apply('--commit');
