@@ -5,6 +5,7 @@ import { DatabaseSync } from 'node:sqlite';
 import zlib from 'node:zlib';
 import { migrate } from '../../../server/database.ts';
 import { loadHighs } from '../../../server/highs.ts';
+import { transport } from '../../../server/outbound/fetch.ts';
 import { asD1 } from '../../../server/sqlite-d1.ts';
 import { createApp } from '../../../src/app.ts';
 import { runStep } from '../../../src/jobs/run-step.ts';
@@ -76,7 +77,7 @@ export class SimulatedService {
       }));
       return Response.json({ data: { resultType: 'vector', result } });
     };
-    Object.assign(globalThis, { fetch });
+    transport.fetch = fetch;
   }
 
   /** A user's request to the agent's deployment. */
