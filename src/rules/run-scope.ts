@@ -47,9 +47,7 @@ export function scopeOf(plan: Plan, snapshot: Snapshot): RunScope {
   // A named node counts even if it is empty already, or if the plan cannot empty it yet.
   const drain = new Set([...emptied, ...(required?.nodes ?? [])]);
   const isStated = goalOf(plan.options) === 'evacuate' || plan.rules?.options?.reserve !== undefined;
-  const held = plan.holds?.workloads.flatMap(({ workload, room }) =>
-    room === 'autoscaled' ? [] : ownerKey(workload),
-  );
+  const held = plan.options.holdLocations && heldOwners(plan);
   return {
     drain: [...drain],
     required: required?.nodes,
@@ -59,4 +57,10 @@ export function scopeOf(plan: Plan, snapshot: Snapshot): RunScope {
       reserve: { parts: reserve, spare, ...(held && { held }), ...(isStated && { isStated }) },
     }),
   };
+}
+
+/** An earlier form of the plan lacks `holds`, so every workload counts. */
+function heldOwners({ holds, placement }: Plan): string[] {
+  const held = holds?.workloads.filter(({ room }) => room !== 'autoscaled') ?? placement;
+  return held.map(({ workload }) => ownerKey(workload));
 }

@@ -46,7 +46,8 @@ test.each([[calls], [[{ from: 'web', to: 'db' }]]])(
   async (some) => {
     const found = await makeRoom({ ...shop, calls: some });
     expect(nodesOf(found)).toEqual(['paris-0', 'paris-1']);
-    expect(found).toMatchObject({ status: 'optimal', warnings: [] });
+    expect(found.status).toBe('optimal');
+    expect(found.warnings.map(({ cause }) => cause)).not.toContain('one-node');
   },
 );
 

@@ -18,18 +18,18 @@ export const PlanTraffic = z
   })
   .meta({
     id: 'PlanTraffic',
-    description: `A copy from the snapshot, for \`restow apply\` and \`restow verify\`. Present with traffic prices, routing or \`keepLatency\`. A table of over ${MOST_PAIRS} pairs is left out. A check ignores this.`,
+    description: `A copy from the snapshot, for \`restow apply\` and \`restow verify\`. Present with traffic prices, routing, \`keepLatency\` or \`holdLocations\`. A table of over ${MOST_PAIRS} pairs is left out. A check ignores this.`,
   });
 export type PlanTraffic = z.infer<typeof PlanTraffic>;
 
 export function trafficField(
   { workloads, calls, latency, trafficPrices }: Snapshot,
-  { keepLatency }: LatencyOptions,
+  { keepLatency, holdLocations }: LatencyOptions & { holdLocations?: boolean | undefined },
 ): { traffic?: PlanTraffic } {
   const routing = workloads.flatMap((each) =>
     each.routing ? { workload: workloadKey(each), routing: each.routing } : [],
   );
-  if (routing.length === 0 && !(calls && (trafficPrices || keepLatency))) return {};
+  if (routing.length === 0 && !(calls && (trafficPrices || keepLatency || holdLocations))) return {};
   return {
     traffic: {
       ...(calls && { calls }),

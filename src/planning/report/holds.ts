@@ -11,7 +11,7 @@ export const HOLD_ORDER =
 
 /** The warnings that belong with the patches. */
 export function isAboutHolds({ code, subject }: ReportWarning): boolean {
-  return subject === 'holdLocations' || code === 'held-on-one-node' || code === 'unpatched-holds';
+  return subject === 'holdLocations' || ['no-failover', 'held-on-one-node', 'unpatched-holds'].includes(code);
 }
 
 export function patchWarnings(solved: Solved): ReportWarning[] {

@@ -14,6 +14,9 @@ import { NEAR_MICROSECONDS } from './local-room.ts';
 /** A rise of the traffic charges is notable from this share of the bill. */
 const NOTABLE_SHARE = 0.05;
 
+/** Where every host is a location, an expected cost is taken over this many of them. */
+const MOST_SAMPLED = 64;
+
 export interface ExposedLimit {
   readonly workloads: readonly number[];
   /** Those whose rollout can break it. */
@@ -60,7 +63,12 @@ export function exposedLimits(drift: Drift, within: Placement): ExposedLimit[] {
       );
       return !isUnknown && longest <= limit;
     };
-    return isMet(planned) && !isMet(within) ? [{ workloads, loose: workloads.filter(isLoose) }] : [];
+    // The slowest pair of each hop settles most paths, without a search through all locations.
+    const hops = workloads.slice(1).map((w, i) => worstPair(within(workloads[i]))(within(w)));
+    if (hops.reduce((sum, hop) => sum + hop, 0) <= limit || !isMet(planned)) return [];
+    return Math.max(...hops) > limit || !isMet(within)
+      ? [{ workloads, loose: workloads.filter(isLoose) }]
+      : [];
   });
   return [...ofCalls, ...ofPaths];
 }
@@ -84,6 +92,12 @@ export function exposedCosts(drift: Drift, within: Placement, bill: bigint): Exp
     traffic || prices.traffic
       ? allCalls.filter(({ from, to, stress }) => stress > 0n && (isLoose(from) || isLoose(to)))
       : [];
+  const sampleOf = memoized(
+    (counts: Counts): Counts =>
+      new Map(counts.entries().filter((_, i) => i % Math.ceil(counts.size / MOST_SAMPLED) === 0)),
+  );
+  const sampled: Placement = (workload) =>
+    isLoose(workload) ? sampleOf(within(workload)) : within(workload);
   const loose = new Set<number>();
   const riseOf = (
     valueOf: (g: number, h: number) => number,
@@ -98,7 +112,7 @@ export function exposedCosts(drift: Drift, within: Placement, bill: bigint): Exp
           ? { ...call, nearest: false, route: undefined }
           : call;
       const [means, kind] = [known(within(call.from))(within(call.to)), `${later.nearest} ${later.route}`];
-      const mean = means.get(kind) ?? meanOf(network, later, within, valueOf);
+      const mean = means.get(kind) ?? meanOf(network, later, sampled, valueOf);
       means.set(kind, mean);
       return weightOf(call) * (mean - meanOf(network, call, drift.planned, valueOf));
     });

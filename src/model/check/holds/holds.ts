@@ -196,7 +196,7 @@ function holdWarnings(
       ? [
           planWarning(
             'no-failover',
-            'holdLocations',
+            firm[0],
             `Once held, ${firstAndMore(firm)} can no longer fail over to another location.`,
             firm,
           ),
