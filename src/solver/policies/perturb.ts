@@ -10,8 +10,8 @@ import { LEAST_GAIN, sweep } from './sweep.ts';
  */
 const MAX_ATTEMPTS = 300;
 const ATTEMPT_BUDGET = 300_000;
-/** The work units after which a round starts no further attempt. */
-const MOST_WORK = 200_000;
+/** A round ends after this many work units without a gain. */
+const PATIENCE = 300_000;
 /** Limits: replicas moved per attempt, and random nodes tried for each. */
 const MAX_MOVED = 4;
 const MAX_SAMPLES = 8;
@@ -28,8 +28,8 @@ export function perturb(placement: Placement, links: Links, workloads: readonly 
   let cost = links.total(placement);
   const attempts = Math.min(MAX_ATTEMPTS, Math.floor(ATTEMPT_BUDGET / placement.problem.movableReplicas));
   const rng = new Rng(1);
-  const end = placement.work + Math.min(MOST_WORK, placement.workLeft);
-  for (let i = 0; i < attempts && placement.work < end; i++) {
+  let end = placement.work + PATIENCE;
+  for (let i = 0; i < attempts && placement.work < end && !placement.isSpent; i++) {
     const mark = placement.mark();
     const moved = new Set<number>();
     for (let left = 1 + (i % MAX_MOVED); left > 0; left--) {
@@ -45,6 +45,7 @@ export function perturb(placement: Placement, links: Links, workloads: readonly 
     const after = links.total(placement);
     if (after < cost * (1 - LEAST_GAIN)) {
       cost = after;
+      end = placement.work + PATIENCE;
       isBetter = true;
     } else placement.rollBack(mark);
   }
