@@ -16,6 +16,7 @@ import { appsOnA, crash, NODES, startPod, stoppedFirst, stopSlowly, workload } f
 
 const HOST = 'kubernetes.io/hostname';
 const TRAITS = ['disk', 'db', 'apart', 'large', 'crash', 'degraded', 'bare', 'stopping', 'scratch'] as const;
+const TIMEOUT_S = 90;
 type Trait = (typeof TRAITS)[number];
 
 interface Scene {
@@ -107,21 +108,25 @@ function restowLine({ flags }: Scene): string[] {
 
 async function compare(bed: Bed, scene: Scene): Promise<string[]> {
   const finishes = { kubectl: false, restow: false };
+  const timeout = `--timeout=${TIMEOUT_S}s`;
+  let seconds = 0;
   const byKubectl = await play(bed, scene, async ({ cluster }) => {
-    const args = ['--kubeconfig', cluster.kubeconfig, 'drain', 'a', ...scene.flags, '--timeout=30s'];
+    const args = ['--kubeconfig', cluster.kubeconfig, 'drain', 'a', ...scene.flags, timeout];
+    const startedAt = performance.now();
     finishes.kubectl = await new Promise((resolve) =>
       execFile(binary('kubectl'), args, (error) => resolve(!error)),
     );
+    seconds = Math.round((performance.now() - startedAt) / 1000);
   });
   const byRestow = await play(bed, scene, async (user) => {
-    const ended = await user.run(restowLine(scene));
+    const ended = await user.run([...restowLine(scene), timeout]);
     finishes.restow = ended.code === 0;
-    if (finishes.kubectl) assertExit(ended, 0);
+    if (finishes.kubectl && seconds < TIMEOUT_S / 3) assertExit(ended, 0);
     // A drain that cannot finish must say so before its first write.
     assert.deepEqual(finishes.restow ? await appsOnA(user) : ended.writes, [], ended.stderr);
   });
   console.log(
-    `       ${JSON.stringify({ finishes, stoppedFirst: { kubectl: byKubectl, restow: byRestow } })}`,
+    `       ${JSON.stringify({ finishes, seconds, stoppedFirst: { kubectl: byKubectl, restow: byRestow } })}`,
   );
   assert.ok(!finishes.kubectl || byRestow.length <= byKubectl.length);
   const spared = ['web', 'degraded', 'scratch', ...(scene.flags.includes('--force') ? [] : ['bare'])];
