@@ -8,8 +8,13 @@ export function machines(names: string, labels: Json = {}, spec: Json = {}): Jso
   return names.split(' ').map((name) => node(name, {}, { labels: { ...usual, ...labels }, spec }));
 }
 
-export function daemonSet(name: string, on: string, spec: Json = {}, annotations: Json = {}): Json[] {
-  const labels = { app: name };
+export function daemonSet(
+  name: string,
+  on: string,
+  spec: Json = {},
+  annotations: Json = {},
+  labels: Record<string, string> = { app: name },
+): Json[] {
   const whole = { containers: [{ name: 'main' }], ...spec };
   const metadata = controller('apps/v1', 'DaemonSet', name);
   return [

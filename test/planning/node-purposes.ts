@@ -31,6 +31,13 @@ const requiring = (key: string, value: string): Json => ({
     },
   },
 });
+const STORAGE_LABELS: Record<string, Record<string, string>> = {
+  GlusterFS: { 'glusterfs-node': 'pod' },
+  Ceph: { app: 'ceph', daemon: 'osd' },
+  'Ceph from OpenStack-Helm': { application: 'ceph', component: 'osd' },
+  CubeFS: { 'app.kubernetes.io/component': 'metanode' },
+  HDFS: { name: 'hdfs-datanode' },
+};
 const POOLED = { 'karpenter.sh/nodepool': 'default' };
 const MIXED = [...machines('m1'), ...machines('k1 k2', POOLED), ...deployment('web', ['k1'])];
 
@@ -152,6 +159,20 @@ export const NODE_PURPOSES: Case[] = [
     [...EDGE, node('s1', {}, { annotations: RELEASED }), ...daemonSet('linstor-satellite', 'n1 e1 e2 s1')],
     {},
     removes('s1', /linstor-satellite may keep the data/),
+  ],
+  ...Object.entries(STORAGE_LABELS).map(
+    ([system, labels]): Case => [
+      `the storage nodes of ${system} stay`,
+      [...EDGE, ...daemonSet('disks', 'e1 e2', ON_EDGE, {}, labels)],
+      {},
+      removes('', /shop.disks may keep the data/),
+    ],
+  ),
+  [
+    'a storage client keeps no node',
+    [...EDGE, ...daemonSet('cfs-csi-node', 'n1 e1 e2')],
+    {},
+    removes('e1 e2'),
   ],
   [
     'a storage node can be drained',
