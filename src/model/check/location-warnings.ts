@@ -34,7 +34,7 @@ function gathered(context: CheckContext): Warning[] {
     const size = sizeOf(counts);
     return end[w] !== counts && size > 1 && fullest(end[w]) === size && fullest(counts) < size ? key : [];
   });
-  const remedy = options.keepSpread ? ` The node label ${ZONE} prevents that.` : '';
+  const remedy = options.keepSpread ? ` To prevent that, give the nodes the label ${ZONE}.` : '';
   const warned = new Set(gatherings(context).map(({ group }) => group));
   const majorities = replicated.flatMap(({ name, members }) => {
     const [before, after] = [
