@@ -3,9 +3,10 @@ import nodeCrypto, { createHash } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { DatabaseSync } from 'node:sqlite';
 import zlib from 'node:zlib';
+// The agent loads this on its first request, while the simulated clock would run on.
+import 'undici';
 import { migrate } from '../../../server/database.ts';
 import { loadHighs } from '../../../server/highs.ts';
-import { transport } from '../../../server/outbound/fetch.ts';
 import { asD1 } from '../../../server/sqlite-d1.ts';
 import { createApp } from '../../../src/app.ts';
 import { runStep } from '../../../src/jobs/run-step.ts';
@@ -77,7 +78,7 @@ export class SimulatedService {
       }));
       return Response.json({ data: { resultType: 'vector', result } });
     };
-    transport.fetch = fetch;
+    Object.assign(globalThis, { fetch });
   }
 
   /** A user's request to the agent's deployment. */
