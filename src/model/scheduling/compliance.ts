@@ -20,3 +20,7 @@ const ComplianceRule = z
   });
 
 export const Compliance = z.array(ComplianceRule).meta({ maxItems: 100 });
+
+/** Marks the nodes that a rule allows, for the node selectors of its workloads. */
+export const COMPLIANCE_LABEL = 'compliance.restow.dev/rule-';
+export const isComplianceLabel = (key: string): boolean => key.startsWith(COMPLIANCE_LABEL);

@@ -1,5 +1,5 @@
 /** Where the scheduler may put a workload's pods at its next rollout, once a plan is applied and its nodes are removed. */
-import { isComplianceLabel } from '../../compliance.ts';
+import { isComplianceLabel } from '../../scheduling/compliance.ts';
 import { type HoldStrength, holdIn } from '../../scheduling/holds.ts';
 import { FULL_WEIGHT, matchesAnyTerm, untolerated } from '../../scheduling/node-selection.ts';
 import { memoized } from '../../values/memoized.ts';

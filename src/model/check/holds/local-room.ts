@@ -1,6 +1,7 @@
 /** Part of rule reserve, with `holdLocations`: room for a workload's rollout in the locations of its own replicas. */
-import { isComplianceLabel } from '../../compliance.ts';
+
 import type { HeldWorkload } from '../../plan/holds.ts';
+import { isComplianceLabel } from '../../scheduling/compliance.ts';
 import { holdIn } from '../../scheduling/holds.ts';
 import { untolerated } from '../../scheduling/node-selection.ts';
 import { memoized } from '../../values/memoized.ts';
