@@ -15,7 +15,7 @@ const GROUPS: Readonly<Record<string, string>> = {
     'evacuate drain rebalance repair make-room add add-namespace accept-uncounted target',
   Input: 'config kubeconfig context objects prices opencost prometheus usage usage-window usage-selector',
   'Calls and latency':
-    'network zone-latency keep-latency latency-floor latency-in communication-price bandwidth-headroom',
+    'network zone-latency keep-latency latency-floor latency-in communication-price hold-locations bandwidth-headroom',
   'Which nodes and pods may change': `namespace include-nodes include-workloads include-namespaces
     exclude-nodes exclude-workloads exclude-namespaces keep pool emptied ignore-priority-below`,
   'Save more, at a risk':

@@ -148,7 +148,10 @@ test('the published document leaves responses open and keeps events apart from o
   const published = JSON.parse(openapiText());
   const objects = [...receivedSchemas(published)].filter(({ properties }) => properties);
   expect(objects).toContain(published.components.schemas.Move);
-  expect(objects.filter(({ additionalProperties }) => additionalProperties !== true)).toEqual([]);
+  // typescript-fetch would send this type's field under two names.
+  expect(objects.filter(({ additionalProperties }) => additionalProperties !== true)).toEqual([
+    published.components.schemas.ResourceRule,
+  ]);
   expect(published.components.schemas.KeyRequest.additionalProperties).toBe(false);
   expect(operations.flatMap(({ tags }) => tags)).not.toContain(published.webhooks['plan.ready'].post.tags[0]);
 });

@@ -23,7 +23,7 @@ describe('a service and its database', () => {
       [[expect.stringContaining('reports-0 gcp-1>aws-')]],
       'optimal',
     ]);
-    expect(plan.warnings).toMatchObject([{ cause: 'rollout-undoes' }]);
+    expect(plan.warnings).toEqual([]);
     expect(workloads.find(({ workload }) => workload === 'default/orders')).toMatchObject({
       proved: true,
       reasons: [

@@ -54,7 +54,7 @@ test.each([
   [{ excludeNodes: 'a', exclude: { nodes: ['b'] } }, '/excludeNodes', 'conflicts with exclude'],
   [{ excludeNodes: { a: 1 } }, '/excludeNodes', 'expected A,B'],
   [{ excludeNode: 'a' }, '/excludeNode', 'did you mean excludeNodes?'],
-  [{ keep: 'no such!' }, '/keep/nodes/0', 'no such!'],
+  [{ keep: 'no-such!' }, '/keep/nodes/0', 'no-such!'],
   [{ nodesPerSlot: 'many' }, '/budgets/nodesPerSlot', 'many'],
 ])('%j is refused at its place', (written, pointer, text) => {
   expect(readSettingsFile(written)).toMatchObject({
