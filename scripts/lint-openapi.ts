@@ -10,8 +10,13 @@ const config = await createConfig({
   },
 });
 const found = await lint({ ref: join(import.meta.dirname, '../openapi/openapi.json'), config });
-// The document wraps optional lists and maps in `allOf` on purpose, for Java clients.
-const problems = found.filter(({ message }) => !message.startsWith('`allOf` should have at least two'));
+const INTENDED = [
+  // The document wraps optional lists and maps for Java clients.
+  '`allOf` should have at least two',
+  // The linter does not follow `x-schema`, from which the SDKs take this type.
+  'Component: "Replicas" is never used',
+];
+const problems = found.filter(({ message }) => !INTENDED.some((start) => message.startsWith(start)));
 for (const { ruleId, message, location } of problems) {
   console.error(`${location[0]?.pointer ?? ''} ${ruleId}: ${message}`);
 }
