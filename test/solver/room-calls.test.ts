@@ -160,3 +160,12 @@ test('a stopped search has places, and its work limit and a job reproduce it', a
   while (!step.isOver) step = await solveStep({ snapshot, options }, engine, 'test', step.state, 40_000);
   expect(step.solution).toEqual(stopped);
 });
+
+test('an excluded node is not rented for pending pods', async () => {
+  const exclude = { nodes: ['iowa-0', 'iowa-1'] };
+  expect(nodesOf(await makeRoom(rented, { exclude }))).toEqual(['paris-1', 'paris-1']);
+  const { slots, room } = await makeRoom(rented);
+  expect(check(rented, { slots, room }, { makeRoom: true, exclude }).violations).toMatchObject([
+    { rule: 'room' },
+  ]);
+});

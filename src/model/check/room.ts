@@ -113,7 +113,8 @@ function refusedPlaces(
   withPendingIndexed.set(deployment, indexed);
   const { nodes, workloads } = indexed;
   const replayed = replay(indexed, plan);
-  const unusable = options.makeRoom ? new Set<string>() : unbilledNodes(deployment, options);
+  const unbilled = unbilledNodes(deployment, options);
+  const unusable = options.makeRoom ? unbilled.intersection(new Set(options.exclude.nodes)) : unbilled;
   const staying = spareNodes(deployment, options, plan)
     .union(new Set(options.keep?.nodes))
     .union(new Set(places.map(({ node }) => node)).difference(unusable));

@@ -46,7 +46,7 @@ export function roomOf(
   const unbilled = Uint8Array.from(nodes, ({ name, billedWhenEmpty }, n) =>
     Number(billedWhenEmpty === false && !occupied.has(n) && !kept.has(name)),
   );
-  const allowedFor = allowedNodes(nodes, takingPods(nodes, options));
+  const allowedFor = allowedNodes(nodes, takingPods(nodes, unbilled, options));
   const [gangs, sharesVolume] = [Map.groupBy(demands, ({ gang }) => gang), volumeSharing(snapshot)];
   const indices = new Map(templates.map(({ key }, template) => [key, template] as const).reverse());
   const shared = new Set(nodes.flatMap(({ devices }) => Object.keys(devices?.capacity ?? {})));
@@ -123,12 +123,17 @@ function previousInPool(nodes: readonly Node[], { openable = [] }: ResolvedOptio
   });
 }
 
-/** A node that is billed only in use takes no pod if its price is unknown. */
-function takingPods(nodes: readonly Node[], { drain }: ResolvedOptions): boolean[] {
-  const drained = new Set(drain?.nodes);
+/** A node that is billed only in use takes no pod if its price is unknown. An excluded node is never rented. */
+function takingPods(
+  nodes: readonly Node[],
+  unbilled: Uint8Array,
+  { drain, exclude }: ResolvedOptions,
+): boolean[] {
+  const [drained, excluded] = [new Set(drain?.nodes), new Set(exclude.nodes)];
   return nodes.map(
-    ({ name, unschedulable, ready, billedWhenEmpty, pricePerHour }) =>
+    ({ name, unschedulable, ready, billedWhenEmpty, pricePerHour }, n) =>
       !unschedulable &&
+      !(unbilled[n] && excluded.has(name)) &&
       ready !== false &&
       !drained.has(name) &&
       (billedWhenEmpty !== false || pricePerHour !== undefined),
