@@ -1,6 +1,7 @@
 import { money, parseMoney } from '../../src/model/decimal.ts';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import { occupiedNodes } from '../../src/model/replicas/placement.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 import type { Engine } from '../../src/solver/highs.ts';
@@ -102,9 +103,16 @@ export async function compare(i: number, questions: Options[], engine: Engine): 
   const snapshot = instance(i);
   const result: Comparison = { ...NOTHING_COMPARED, faults: [] };
   const values = questions.map(() => new Set<string>());
+  const exclude = exclusion(i, snapshot);
+  // An excluded node stays on the bill even if it is empty.
+  const idle = snapshot.nodes
+    .filter(({ name }) => exclude.nodes?.includes(name) && !occupiedNodes(snapshot).has(name))
+    .reduce((sum, { pricePerHour }) => sum + money(pricePerHour ?? 0), 0n);
   for (const latencyIn of LATENCY_MODES) {
-    const exclude = exclusion(i, snapshot);
-    const reached = reachable(snapshot, latencyIn, { exclude });
+    const reached = reachable(snapshot, latencyIn, { exclude }).map((one) => ({
+      ...one,
+      price: one.price + idle,
+    }));
     for (const [at, question] of questions.entries()) {
       const options: Options = { ...question, latencyIn, exclude, strategy: 'ilp', workLimit: 250_000_000 };
       const best = bestReached(snapshot, options, reached);
@@ -118,7 +126,8 @@ export async function compare(i: number, questions: Options[], engine: Engine): 
       const faults = [
         ...rejected.map(({ message }) => `rejected: ${message}`),
         ...planFaults(plan, levels(snapshot, options, best)),
-        ...(await stepFaults(snapshot, options, best, engine)),
+        // A strategy leaves out the price that no plan can change.
+        ...(await stepFaults(snapshot, options, { ...best, price: best.price - idle }, engine)),
       ];
       result.faults.push(...faults.map((fault) => `instance ${i} ${JSON.stringify(options)}: ${fault}`));
     }
