@@ -60,8 +60,19 @@ export async function compareEndState(i: number, engine: Engine): Promise<Compar
   return { ...NOTHING_COMPARED, questions: 1, ...seen, faults };
 }
 
+/** The bill of `makeRoom` includes the calls of the pods that it starts. */
+function finalPlacement({ placement, options, room }: Plan): Plan['placement'] {
+  const started = (options.makeRoom && room?.places.filter(({ surge }) => !surge)) || [];
+  return placement.map(({ workload, nodes: running }) => {
+    const nodes = { ...running };
+    for (const { node } of started.filter((each) => each.workload === workload))
+      nodes[node] = (nodes[node] ?? 0) + 1;
+    return { workload, nodes };
+  });
+}
+
 function billFaults({ snapshot: given }: Request, plan: Plan): string[] {
-  const { options, bill, placement, reserve, room, slots } = plan;
+  const { options, bill, reserve, room, slots } = plan;
   const snapshot = withOpenable(given, options.openable);
   const kept = options.keep?.nodes ?? [];
   const empty = [...(reserve?.nodes ?? []), ...(room?.nodes ?? [])].map(({ node }) => node);
@@ -69,7 +80,7 @@ function billFaults({ snapshot: given }: Request, plan: Plan): string[] {
   const start = prepareCheck(given, options as ResolvedOptions)({ slots: [] }).recomputed.placement;
   const [today, after] = [
     invoice(snapshot, start, [...kept, ...billed]),
-    invoice(snapshot, placement, [...kept, ...empty]),
+    invoice(snapshot, finalPlacement(plan), [...kept, ...empty]),
   ];
   const stated = [bill?.whole?.before, bill?.after, bill?.whole?.saved].map(Number);
   const { makeRoom, drain, repair, preferencePrice, communicationPrice, minimumSaving } = options;
