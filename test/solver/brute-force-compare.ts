@@ -104,8 +104,9 @@ export async function compare(i: number, questions: Options[], engine: Engine): 
   const result: Comparison = { ...NOTHING_COMPARED, faults: [] };
   const values = questions.map(() => new Set<string>());
   const exclude = exclusion(i, snapshot);
-  // An excluded node stays on the bill even if it is empty.
+  // An excluded node stays on the bill even if it is empty, unless it was never rented.
   const idle = snapshot.nodes
+    .filter(({ billedWhenEmpty }) => billedWhenEmpty !== false)
     .filter(({ name }) => exclude.nodes?.includes(name) && !occupiedNodes(snapshot).has(name))
     .reduce((sum, { pricePerHour }) => sum + money(pricePerHour ?? 0), 0n);
   for (const latencyIn of LATENCY_MODES) {
