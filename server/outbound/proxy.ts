@@ -1,4 +1,5 @@
 import { BlockList, isIP } from 'node:net';
+import { domainToASCII } from 'node:url';
 
 /**
  * The proxy that kubectl takes from the environment for a server. As in Go, loopback addresses get none, and
@@ -20,10 +21,20 @@ function covers(entry: string, host: string, port: string): boolean {
   if (entry === '*') return true;
   const [, name = entry, ownPort = port] = /^\[?(.+?)\]?(?<=\]|^[^:]+):(\d+)$/.exec(entry) ?? [];
   if (ownPort !== port || name === '') return false;
-  if (!isIP(host))
-    return /^\*?\./.test(name) ? host.endsWith(name.replace('*', '')) : `.${host}`.endsWith(`.${name}`);
+  return isIP(host) ? isInRange(host, name) : isInDomain(host, name);
+}
+
+function isInDomain(host: string, name: string): boolean {
+  const [, wildcard, given] = /^(\*?\.)?(.*)$/s.exec(name) ?? [];
+  const domain = /^\p{ASCII}*$/u.test(given) ? given : domainToASCII(given) || given;
+  return (wildcard ? host : `.${host}`).endsWith(`.${domain}`);
+}
+
+function isInRange(host: string, name: string): boolean {
   const [family, width] = isIP(host) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const);
-  const [, address = name, bits = width] = /^(.+)\/(\d+)$/.exec(name) ?? [];
+  // Go reads a mapped address as IPv4, and kubectl allows leading zeros in a range.
+  const plain = name.includes('/') ? name.replace(/\b0+(?=\d)/g, '') : name.replace(/^::ffff:(?=\d+\.)/, '');
+  const [, address = plain, bits = width] = /^(.+)\/(\d+)$/.exec(plain) ?? [];
   if (isIP(address) !== isIP(host) || Number(bits) > width) return false;
   const range = new BlockList();
   range.addSubnet(address, Number(bits), family);

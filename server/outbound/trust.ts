@@ -1,5 +1,11 @@
-/** The CAs that an outgoing connection trusts. */
-import { type ConnectionOptions, createSecureContext, getCACertificates } from 'node:tls';
+/** The certificates that an outgoing connection trusts. */
+import {
+  type ConnectionOptions,
+  checkServerIdentity,
+  createSecureContext,
+  getCACertificates,
+  type PeerCertificate,
+} from 'node:tls';
 import { once } from '../../src/model/values/memoized.ts';
 
 /** The stores of Windows and macOS also list intermediate CAs that nobody chose to trust, so there a chain needs its root. */
@@ -27,7 +33,26 @@ export function trustFor({
   return cert ? systemTrust() : { secureContext: systemContext() };
 }
 
-/** kubectl checks an HTTPS proxy against the kubeconfig's CA, and Restow up to 0.5 against Node's. Both work. */
-export function proxyTrustFor({ ca }: Pick<ConnectionOptions, 'ca'> = {}): ReturnType<typeof trustFor> {
-  return ca ? { ...systemTrust(), ca: [ca, systemTrust().ca].flat() } : trustFor();
+/**
+ * kubectl uses the cluster's TLS settings for an HTTPS proxy too. Restow up to 0.5 checked the proxy against Node's CAs,
+ * so those count as well.
+ */
+export function proxyTrustFor({
+  ca,
+  cert,
+  key,
+  rejectUnauthorized,
+}: ConnectionOptions = {}): ConnectionOptions {
+  const trust = ca ? { ...systemTrust(), ca: [ca, systemTrust().ca].flat() } : trustFor({ cert });
+  return { ...trust, cert, key, ...(rejectUnauthorized === false && { rejectUnauthorized }) };
+}
+
+/** kubectl looks for a cluster's host only among the alternative names. Node would also accept the common name. */
+export function checkClusterIdentity(host: string, certificate: PeerCertificate): Error | undefined {
+  const mismatch = checkServerIdentity(host, certificate);
+  if (mismatch || !checkServerIdentity(host, { ...certificate, subject: { ...certificate.subject, CN: '' } }))
+    return mismatch;
+  return new Error(
+    `the certificate has ${host} only as its common name, and needs a subject alternative name`,
+  );
 }

@@ -151,6 +151,10 @@ test.each([
   ['[fd00::1]', 'fd00::/8', false],
   ['[fd00::1]', 'fd00::1', false],
   ['[fd00::1]', '[fd00::1]:443', false],
+  ['10.1.2.3', '010.0.0.0/8', false],
+  ['10.1.2.3', '::ffff:10.1.2.3', false],
+  ['api.bücher.example', '.Bücher.example', false],
+  ['example.com', 'example.com/path', true],
   ['127.0.0.1', '', false],
   ['example.com', '*', false],
 ])('%s with no_proxy "%s" is proxied: %s', (host, exempt, isProxied) => {

@@ -238,6 +238,16 @@ const pureFolders = [
   'src/workloads',
 ];
 
+const connections = [
+  "import { request } from 'node:https';",
+  "import http from 'node:http';",
+  "import { connect } from 'node:net';",
+  "import tls from 'node:tls';",
+  "import { Client } from 'undici';",
+  'export const ask = fetch;',
+];
+const connectingFolders = ['client', 'server', 'server/outbound'];
+
 type Diagnostic = { category: string; location: { path: string; start: { line: number } } };
 
 let folder: string;
@@ -268,6 +278,7 @@ beforeAll(async () => {
       impure.map((use, index) => `export const use${index} = ${use};`),
     );
   }
+  for (const each of connectingFolders) await write(`${each}/connections.ts`, connections);
   const biome = join(root, 'node_modules/@biomejs/biome/bin/biome');
   const args = [biome, 'lint', '--reporter=json', '--max-diagnostics=none', '.'];
   const output = await new Promise<string>((resolve) => {
@@ -297,6 +308,11 @@ describe('import rule', () => {
 test.each(pureFolders)('%s knows no clock, no randomness and no locale', (pure) => {
   const everyLine = impure.map((_, index) => index);
   expect(flagged(`${pure}/impure.ts`, /noRestrictedGlobals|plugin/)).toEqual(everyLine);
+});
+
+test('only server/outbound may open connections', () => {
+  const refused = connectingFolders.map((each) => flagged(`${each}/connections.ts`, /noRestricted/).length);
+  expect(refused).toEqual([connections.length, connections.length, 0]);
 });
 
 test('the checker reaches no part of Problem through other modules either', () => {

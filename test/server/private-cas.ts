@@ -5,7 +5,8 @@ import { join } from 'node:path';
 
 /**
  * Writes NAME.crt and NAME.key: the CAs `root`, `issuing` and `sibling`, and the servers `leaf` and `expired`, which
- * `issuing` has signed for 127.0.0.1 and *.office.test. A server's NAME.pem has its chain.
+ * `issuing` has signed for 127.0.0.1 and *.office.test. The server `legacy` has only its common name. A server's
+ * NAME.pem has its chain.
  */
 export function issueCertificates(folder: string): void {
   const openssl = (line: string): unknown =>
@@ -30,5 +31,6 @@ export function issueCertificates(folder: string): void {
   };
   for (const name of ['root', 'issuing', 'sibling']) issue(name, 'root');
   issue('leaf', 'issuing', server);
+  issue('legacy', 'issuing', 'basicConstraints=CA:FALSE');
   issue('expired', 'issuing', server, 0);
 }
