@@ -27,15 +27,3 @@ export function annotate(
     { op: 'add', path: annotationPath(name), value },
   ];
 }
-
-/**
- * The patch that sets an annotation, or removes it if `value` is undefined. The object must already have
- * annotations. The patch adds before it removes, because removing a missing key fails.
- */
-export function setAnnotation(name: string, value: string | undefined): PatchOperation[] {
-  const path = annotationPath(name);
-  return [
-    { op: 'add', path, value: value ?? '' },
-    ...(value === undefined ? [{ op: 'remove' as const, path }] : []),
-  ];
-}
