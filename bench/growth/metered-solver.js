@@ -21,3 +21,12 @@ Int32Array.from = (list, map) => {
   if (!map && list.length > LONG_SCHEDULE && ++schedules % SCHEDULES_PER_SAMPLE === 0) sample();
   return from(list, map);
 };
+
+// The memory of HiGHS only grows, and is dropped after a large program. Its peak is sampled just before a growth,
+// because right afterwards V8 counts both the old and the new size.
+const PAGE_BYTES = 2 ** 16;
+const { grow } = WebAssembly.Memory.prototype;
+WebAssembly.Memory.prototype.grow = function (pages) {
+  sample(pages * PAGE_BYTES);
+  return grow.call(this, pages);
+};

@@ -7,7 +7,8 @@ export { Courier, Dispatcher, Limiter } from '../../src/worker.ts';
 const CHARACTERS_PER_SAMPLE = 4e6;
 let [peak, parsed] = [0, 0];
 
-export function sample() {
+/** @param {number} comingBytes are about to be allocated */
+export function sample(comingBytes = 0) {
   // Buffers are freed only by the collection after the one that finds them dead.
   globalThis.gc();
   globalThis.gc();
@@ -16,7 +17,7 @@ export function sample() {
   );
   peak = Math.max(
     peak,
-    parts.reduce((sum, [, bytes]) => sum + bytes, 0),
+    parts.reduce((sum, [, bytes]) => sum + bytes, comingBytes),
   );
 }
 

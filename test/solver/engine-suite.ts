@@ -215,6 +215,22 @@ export function engineSuite(load: () => Promise<HighsModule>): void {
       expect(loads).toBe(3);
     });
 
+    test('the memory never passes its cap, and the engine works on', async () => {
+      const instances: HighsModule[] = [];
+      const capped = createEngine(async () => instances[instances.push(await load()) - 1]);
+      const cap = 22 * 2 ** 20;
+      const result = await capped.solve(packing(400, 100, 30), {
+        ...roomy,
+        heapBytes: cap,
+        maxHeapBytes: cap,
+      });
+      expect(result).toMatchObject({ status: 'limit', values: null, bound: -Infinity });
+      expect(result.heapBytes).toBeGreaterThan(cap);
+      expect(instances[0].memoryBytes).toBeLessThanOrEqual(cap);
+      expect(await capped.solve(knapsack, roomy)).toMatchObject({ status: 'optimal', objective: -21 });
+      expect(instances).toHaveLength(2);
+    });
+
     test('a start that breaks a row is ignored and named', async () => {
       const start = Float64Array.of(1, 1, 1, 1);
       expect(await engine.solve({ ...knapsack, start }, roomy)).toMatchObject({
