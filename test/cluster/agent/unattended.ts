@@ -36,7 +36,7 @@ class Operator extends Driver {
   url = '';
   #program: RunningProgram | undefined;
 
-  async install(settings = 'mode=automatic'): Promise<void> {
+  async install(settings = 'mode=automatic', ...flags: string[]): Promise<void> {
     const fixed = 'image.repository=restow,namespaces={*},mode=automatic,agent.replicas=0,sweeper.replicas=0';
     await helm(
       this.cluster,
@@ -49,6 +49,7 @@ class Operator extends Driver {
       fixed,
       '--set',
       settings,
+      ...flags,
     );
   }
 
@@ -244,6 +245,23 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
       assert.match(await user.cycle(/Reason/), /HealthQuery: the health query's result is 0/);
     }
     await prometheus.stop();
+  },
+
+  async 'it mends a broken limit of its network file'(user) {
+    const zoneOf = (host = '') => (host < 'c' ? 'east' : 'west');
+    for (const name of NAMES)
+      await user.api.patch(`/api/v1/nodes/${name}`, {
+        metadata: { labels: { 'topology.kubernetes.io/zone': zoneOf(name) } },
+      });
+    const file = join(user.cluster.folder, 'network.json');
+    const calls = [{ from: 'a', to: 'e', maxLatencyMicroseconds: 5000 }];
+    const pairs = [{ from: 'east', to: 'west', microseconds: 25_000 }];
+    writeFileSync(file, JSON.stringify({ calls, latency: { pairs } }));
+    await user.install('agent.config.policy.rebalance=true', '--set-file', `agent.networkFile=${file}`);
+    await user.cycle(/Last plan: applied/);
+    const partners = [...(await user.pods('a')), ...(await user.pods('e'))];
+    assert.equal(new Set(partners.map(({ spec }) => zoneOf(spec.nodeName))).size, 1);
+    assert.deepEqual(await user.cordoned(), []);
   },
 
   async "it obeys a NodePool's freeze, and deletes nodes within its budget"(user) {
