@@ -47,6 +47,11 @@ export class Placement {
   /** Forbidden targets, as workload * nodes + node. */
   readonly #forbidden: ReadonlySet<number>;
   readonly #journal: JournalEntry[] = [];
+  /**
+   * The steps that a workload's own topology rules have refused since it last moved. Most steps that a search tries
+   * are such repeats.
+   */
+  readonly #refused = new Map<number, Set<number>>();
   /** How often a workload's replicas have changed, for caches, [workload]. */
   readonly changes: Int32Array;
   /** The work units spent so far. */
@@ -191,8 +196,20 @@ export class Placement {
   moveAll(steps: readonly Step[]): boolean {
     const mark = this.mark();
     this.work += 10 * steps.length;
-    if (steps.every((step) => this.#apply(step)) && this.#holds(mark)) return true;
-    this.rollBack(mark);
+    for (const step of steps)
+      if (this.#refused.get(step.workload)?.has(this.#keyOf(step)) && isAlone(step, steps)) return false;
+    const before = this.#draft.mark();
+    const isApplied = steps.every((step) => this.#apply(step));
+    if (isApplied && this.#holds(mark)) {
+      for (const { workload, from, to } of steps) {
+        this.#count(workload, from, -1);
+        this.#count(workload, to, 1);
+      }
+      return true;
+    }
+    if (isApplied) this.#noteRefusals(this.#journal.slice(mark));
+    this.#journal.length = mark;
+    this.#draft.rollBack(before);
     return false;
   }
 
@@ -221,7 +238,20 @@ export class Placement {
     return new Map([...moved].sort((a, b) => a - b).map((workload) => [workload, this.replicasOf(workload)]));
   }
 
-  /** Makes a move, checking all rules but those of `#holds`. On failure the caller must roll back. */
+  #keyOf({ from, to }: Step): number {
+    return from * this.problem.nodes + to;
+  }
+
+  #noteRefusals(made: readonly JournalEntry[]): void {
+    for (const step of made) {
+      const { workload, group, from, to } = step;
+      const isKept = [from, to].every((node) => this.#draft.keepsOwnTopology(group, node, NOW));
+      if (isKept || !isAlone(step, made)) continue;
+      this.#refused.set(workload, (this.#refused.get(workload) ?? new Set<number>()).add(this.#keyOf(step)));
+    }
+  }
+
+  /** Makes a move in the draft, checking all rules but those of `#holds`. On failure the caller must roll back. */
   #apply({ workload, from, to }: Step): boolean {
     if (from === to || this.#forbidden.has(workload * this.problem.nodes + to)) return false;
     const found = this.#replicaFor(workload, from, to);
@@ -230,8 +260,6 @@ export class Placement {
     const { groupNode, location } = this.problem;
     const mark = this.#draft.mark();
     this.#journal.push({ workload, from, to, group, mark });
-    this.#count(workload, from, -1);
-    this.#count(workload, to, 1);
     if (slot > 0) this.#draft.move(group, from, slot, -1);
     if (groupNode[group] === to) {
       const { latency } = this.#draft;
@@ -247,11 +275,10 @@ export class Placement {
    * preferred, because that cancels a move.
    */
   #replicaFor(workload: number, from: number, to: number): { group: number; slot: number } | undefined {
-    const { groupStart, groupNode, groupMovable, groupWorkload } = this.problem;
+    const { groupStart, groupNode, groupMovable } = this.problem;
     const [first, end] = [groupStart[workload], groupStart[workload + 1]];
     let found: { group: number; slot: number } | undefined;
-    for (const [group, , slot] of this.#draft.rows.arriving(from)) {
-      if (groupWorkload[group] !== workload) continue;
+    for (const [group, , slot] of this.#draft.rows.arriving(from, first, end)) {
       if (groupNode[group] === to) return { group, slot };
       if (!found && mayArrive(this.problem, group, to)) found = { group, slot };
     }
@@ -289,12 +316,18 @@ export class Placement {
       hosted.splice(lowerBound(hosted, workload), 0, workload);
     }
     this.changes[workload]++;
+    this.#refused.delete(workload);
     counts[i] += count;
     if (counts[i] !== 0) return;
     nodes.splice(i, 1);
     counts.splice(i, 1);
     hosted.splice(lowerBound(hosted, workload), 1);
   }
+}
+
+/** Whether no other step moves the same workload. */
+function isAlone(step: Step, steps: readonly Step[]): boolean {
+  return steps.every((other) => other === step || other.workload !== step.workload);
 }
 
 /** Binary search: the first index from `start` whose value is at least `value`; `end` if there is none. */

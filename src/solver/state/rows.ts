@@ -46,11 +46,11 @@ export class Rows {
     return inOrder(rows);
   }
 
-  /** Rows that move replicas to a node. */
-  arriving(target: number): ScheduleRow[] {
+  /** Rows that move replicas to a node, of the groups from `first` to before `end`. */
+  arriving(target: number, first = 0, end = this.#firstOfGroup.length): ScheduleRow[] {
     const rows: ScheduleRow[] = [];
     for (let row = this.#firstOfTarget[target]; row !== NONE; row = this.#nextOfTarget[row])
-      rows.push(this.#read(row));
+      if (this.#group[row] >= first && this.#group[row] < end) rows.push(this.#read(row));
     return inOrder(rows);
   }
 
@@ -98,7 +98,7 @@ export class Rows {
 }
 
 function inOrder(rows: ScheduleRow[]): ScheduleRow[] {
-  return rows.sort((a, b) => a[0] - b[0] || a[1] - b[1] || a[2] - b[2]);
+  return rows.length < 2 ? rows : rows.sort((a, b) => a[0] - b[0] || a[1] - b[1] || a[2] - b[2]);
 }
 
 function link(next: Int32Array, previous: Int32Array, first: Int32Array, list: number, row: number): void {

@@ -231,6 +231,11 @@ export class ScheduleState {
     return isKept;
   }
 
+  /** The part of `keepsDomains` that depends on the group's workload alone. */
+  keepsOwnTopology(group: number, node: number, slot: number): boolean {
+    return this.#sideRules?.holdsOwnTopology(group, node, slot) ?? true;
+  }
+
   #countRouteQueries(sideRules: SideCounts): void {
     const queries = sideRules.takeQueries();
     this.asked += queries;
