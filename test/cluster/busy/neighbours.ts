@@ -241,6 +241,25 @@ export const NEIGHBOURS: readonly Scenario[] = [
     }),
   ),
   {
+    name: 'neighbours: a repair adds no workload whose running pod a policy would change',
+    snapshot: twoNodes(1),
+    async play(user) {
+      await user.plan();
+      assertExit(await user.apply(['--slots', '0']), 1, /Paused/);
+      await user.api.patch('/api/v1/nodes/b', { spec: { unschedulable: true } });
+      await user.api.post(`${APPS}/deployments`, owner('Deployment', 'late'));
+      await user.settle();
+      await user.api.patch('/api/v1/nodes/b', { spec: { unschedulable: null } });
+      const path = `${DEFAULT_PODS}/${(await user.pods('late'))[0].metadata.name}`;
+      const before = await user.api.get(path);
+      // The planned workload has this image already.
+      await withMutation(user, path, ['/spec/containers/0/image', 'registry.example/web:1'], async () => {
+        assertExit(await user.run(['resume']), 1, /late: an admission policy would change/);
+      });
+      assert.deepEqual(await user.api.get(path), before);
+    },
+  },
+  {
     name: 'neighbours: a pod moves by adoption if a policy would change its template',
     snapshot: twoNodes(1),
     play: (user) =>
