@@ -1,7 +1,7 @@
-import type { Api, KubernetesObject, List } from './api.ts';
-import type { Pod } from './pods.ts';
+import type { Api, KubernetesObject } from './api.ts';
 import { until } from './scene.ts';
-import { ALIVE } from './start.ts';
+import { ALIVE, type Cluster } from './start.ts';
+import { startWebhook } from './webhook.ts';
 
 /** Simulates a lost machine: no pod on the node starts, becomes Ready or terminates. */
 export async function loseNode(api: Api, name: string): Promise<void> {
@@ -19,19 +19,17 @@ export async function findNode(api: Api, name: string): Promise<void> {
 }
 
 /**
- * Adds fault annotations (`stages.ts`) to new pods until the returned function is called. They arrive in time,
- * because kwok waits a second before a pod is Ready.
+ * Adds fault annotations (`stages.ts`) to new pods until the returned function is called. Admission adds them,
+ * because kwok may start a pod before a patch arrives.
  */
-export async function sabotage(
-  api: Api,
+export function sabotage(
+  cluster: Cluster,
   annotations: Record<string, string>,
-  isMeant: (pod: Pod) => boolean,
-): Promise<() => void> {
-  const { metadata } = await api.get<List<KubernetesObject>>('/api/v1/pods?limit=1');
-  return api.watch<Pod>('/api/v1/pods', metadata.resourceVersion, ({ type, object }) => {
-    if (type !== 'ADDED' || !isMeant(object)) return;
-    const path = `/api/v1/namespaces/${object.metadata.namespace}/pods/${object.metadata.name}`;
-    // It may be gone by now.
-    api.patch(path, { metadata: { annotations } }).catch(() => undefined);
-  });
+): Promise<() => Promise<void>> {
+  return startWebhook(cluster, [
+    ({ kind, object: { metadata } }) => {
+      if (kind.kind === 'Pod' && metadata) metadata.annotations = { ...metadata.annotations, ...annotations };
+      return undefined;
+    },
+  ]);
 }

@@ -24,12 +24,21 @@ export type Admit = (request: AdmissionRequest) => string | undefined;
 const PATH = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
 const PROBE = { metadata: { name: 'probe' }, spec: { containers: [{ name: 'main', image: 'none' }] } };
 
-/** Runs `act` while a webhook on loopback sees new pods of `default`, and changes of nodes and Deployments. */
+/** Runs `act` while the webhook of `startWebhook` is in force. */
 export async function withWebhook(
   cluster: Cluster,
   admits: readonly Admit[],
   act: () => Promise<unknown>,
 ): Promise<void> {
+  const stop = await startWebhook(cluster, admits);
+  await act().finally(stop);
+}
+
+/**
+ * Starts a webhook on loopback that sees new pods of `default`, and changes of nodes and Deployments.
+ * @returns a function that removes it
+ */
+export async function startWebhook(cluster: Cluster, admits: readonly Admit[]): Promise<() => Promise<void>> {
   const { api, folder } = cluster;
   // The API server's own certificate is valid for loopback.
   const [key, cert] = ['key', 'crt'].map((end) =>
@@ -49,7 +58,8 @@ export async function withWebhook(
     outgoing.setHeader('Content-Type', 'application/json');
     outgoing.end(JSON.stringify({ ...review, response: { uid: request.uid, ...response } }));
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  // A test that fails before it removes the webhook must not keep the suite alive.
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
   const inForce = (is: boolean) =>
     until('admission has caught up', async () => {
       const before = calls;
@@ -76,13 +86,11 @@ export async function withWebhook(
     rules,
   };
   await api.post(PATH, { metadata: { name: 'stand-in' }, webhooks: [webhook] });
-  try {
-    await inForce(true);
-    await act();
-  } finally {
+  await inForce(true);
+  return async () => {
     await api.delete(`${PATH}/stand-in`);
     await inForce(false);
     server.close();
     server.closeAllConnections();
-  }
+  };
 }

@@ -4,7 +4,7 @@ import { AvailabilityMonitor } from '../churn/availability.ts';
 import { record } from '../judge/recording.ts';
 import { State } from '../judge/state.ts';
 import { node } from '../runs/scenes.ts';
-import { onReplicas, WEB } from '../runs/web.ts';
+import { WEB } from '../runs/web.ts';
 import { until } from '../scene.ts';
 import { FAULT } from '../stages.ts';
 import { assertExit, DEFAULT_PODS, type Scenario } from './scenario.ts';
@@ -141,17 +141,17 @@ export const GUARD: readonly Scenario[] = [
     async play(user) {
       await user.plan();
       let resets = 0;
-      const stop = await onReplicas(user.api, 4, () => {
-        const reset = [
-          { op: 'replace', path: '/spec/replicas', value: 2 },
-          { op: 'remove', path: '/metadata/annotations/restow.dev~1surge' },
-        ];
+      const reset = [
+        { op: 'test', path: '/spec/replicas', value: 4 },
+        { op: 'replace', path: '/spec/replicas', value: 2 },
+        { op: 'remove', path: '/metadata/annotations/restow.dev~1surge' },
+      ];
+      user.onWrite = () =>
         user.api.patch(WEB, reset).then(
           () => resets++,
           () => undefined,
         );
-      });
-      assertExit(await user.apply().finally(stop), 0, /Switching to adoption/);
+      assertExit(await user.apply(), 0, /Switching to adoption/);
       assert.equal(resets, 2);
       await user.assertOn('b,b');
     },

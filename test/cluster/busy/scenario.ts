@@ -46,7 +46,8 @@ export class Driver {
   readonly cluster: Cluster;
   readonly api: Api;
   file = '';
-  onWrite: (() => void) | undefined;
+  /** Each write of the client waits for this. */
+  onWrite: (() => unknown) | undefined;
   /** Selects the requests of the client that fail. */
   refuse: Proxy['refuse'] = () => undefined;
 
@@ -80,7 +81,7 @@ export class Driver {
     };
     let acted: Promise<unknown> | undefined;
     proxy.beforeWrite = async (write) => {
-      this.onWrite?.();
+      await this.onWrite?.();
       if (acted === undefined && (await interference?.when(write)))
         acted ??= (async () => interference?.act(kill))();
       await acted?.catch(kill);

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from '../../../client/run.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { runClient } from '../client.ts';
+import { runOnThread } from '../command-thread.ts';
 import { judge, type Promised } from '../judge/judge.ts';
 import { inventory, leftovers } from '../judge/leftovers.ts';
 import { record } from '../judge/recording.ts';
@@ -23,21 +23,14 @@ export function planFor(cluster: Cluster, ...args: string[]): Promise<{ plan: Pl
   return savePlan(cluster, ...NO_RESERVE, ...args);
 }
 
-/** Runs `restow plan` and saves the plan for `apply`. It runs in this process, which has loaded the solver already. */
+/** Runs `restow plan` and saves the plan for `apply`. */
 export async function savePlan(cluster: Cluster, ...args: string[]): Promise<{ plan: Plan; file: string }> {
-  const printed: string[] = [];
-  const said: string[] = [];
-  const terminal = {
-    out: (text: string) => printed.push(text),
-    say: (text: string) => said.push(text),
-    confirm: async () => false,
-    env: {},
-  };
   const asked = ['plan', '-o', 'json', '--kubeconfig', cluster.restrictedKubeconfig, ...args];
-  if ((await run(asked, terminal)) !== 0) throw new Error(said.join('\n'));
+  const { code, stdout, stderr } = await runOnThread(asked);
+  if (code !== 0) throw new Error(stderr);
   const file = join(cluster.folder, 'plan.json');
-  writeFileSync(file, printed.join(''));
-  return { plan: JSON.parse(printed.join('')) as Plan, file };
+  writeFileSync(file, stdout);
+  return { plan: JSON.parse(stdout) as Plan, file };
 }
 
 /** Runs `act`, and returns the judge's faults and any leftovers. */

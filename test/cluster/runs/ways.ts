@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Api, List } from '../api.ts';
 import { Bed } from '../bed.ts';
+import { assertExit, Driver } from '../busy/scenario.ts';
 import type { Cases } from '../cases.ts';
 import { runClient, startClient } from '../client.ts';
 import { sabotage } from '../faults.ts';
@@ -13,7 +14,7 @@ import { loseJournal } from './lost-journal.ts';
 import { judged, planFor } from './run.ts';
 import { node } from './scenes.ts';
 import { testStale } from './stale.ts';
-import { type Deployment, onReplicas, WEB } from './web.ts';
+import { type Deployment, hasReplicas, WEB } from './web.ts';
 
 const requests = { cpu: '500m', memory: '256Mi' };
 /** Holds one replica, so that the workload stays spread over two nodes. */
@@ -58,13 +59,12 @@ async function oneByOne(cluster: Cluster): Promise<string[]> {
     const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets';
     const selector = { matchLabels: { app: 'web' } };
     const budget = { metadata: { name: 'web' }, spec: { selector, maxUnavailable: 1 } };
-    const larger = Promise.withResolvers<void>();
-    const stop = await onReplicas(api, 7, larger.resolve);
-    const client = runClient(cluster.restrictedKubeconfig, 'apply', file, '--yes');
-    await Promise.race([larger.promise, client]);
-    stop();
-    await api.post(budgets, budget);
-    await client.finally(() => api.delete(`${budgets}/web`));
+    const ended = await new Driver(cluster).run(['apply', file, '--yes'], {
+      when: () => hasReplicas(api, 7),
+      act: () => api.post(budgets, budget),
+    });
+    await api.delete(`${budgets}/web`);
+    assertExit(ended, 0);
   });
 }
 
@@ -123,9 +123,9 @@ const STATEFUL: Snapshot = {
 async function goBack(cluster: Cluster): Promise<string[]> {
   const { plan, file } = await planFor(cluster, '--allow-recreate');
   return judged(cluster, { slots: plan.slots, end: 'start', downtime: { 'default/db': 1 } }, async () => {
-    const stop = await sabotage(cluster.api, { [FAULT.waiting]: 'InvalidImageName' }, () => true);
+    const stop = await sabotage(cluster, { [FAULT.waiting]: 'InvalidImageName' });
     const applied = await startClient(cluster.restrictedKubeconfig, ['apply', file, '--yes']).ended;
-    stop();
+    await stop();
     if (applied.code !== 1 || !applied.stderr.includes('InvalidImageName')) throw new Error(applied.stderr);
     await runClient(cluster.kubeconfig, 'sweep', '--abandon-after', '0');
     await runClient(cluster.restrictedKubeconfig, 'rollback');

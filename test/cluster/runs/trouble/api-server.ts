@@ -16,8 +16,9 @@ export const API_SERVER: readonly Trouble[] = [
     (at): Trouble => ({
       name: `the API server does not answer for 20 s when pods are about to ${at}`,
       at,
-      strike: async ({ proxy }) => {
+      strike: async ({ proxy, release }) => {
         proxy.refuse = () => 0;
+        release();
         await sleep(20_000);
         proxy.refuse = () => undefined;
         return undefined;

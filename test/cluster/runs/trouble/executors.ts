@@ -18,8 +18,9 @@ export const EXECUTORS: readonly Trouble[] = [
   {
     name: 'a second client applies the same plan',
     at: 'arrive',
-    strike: async ({ api, cluster }) => {
-      const stop = await sabotage(api, { [FAULT.readyAfter]: '15s' }, () => true);
+    strike: async ({ cluster, release }) => {
+      const stop = await sabotage(cluster, { [FAULT.readyAfter]: '15s' });
+      release();
       const file = join(cluster.folder, 'plan.json');
       assertExit(
         await startClient(cluster.kubeconfig, ['apply', file, '--yes']).ended,
@@ -27,14 +28,15 @@ export const EXECUTORS: readonly Trouble[] = [
         /another run is not finished/,
       );
       assertExit(await startClient(cluster.kubeconfig, ['resume']).ended, 1, /holds the run's lease/);
-      return async () => stop();
+      return stop;
     },
   },
   {
     name: 'the client is stopped for a minute',
     at: 'arrive',
-    strike: async ({ client }) => {
+    strike: async ({ client, release }) => {
       client.process.kill('SIGSTOP');
+      release();
       await sleep(PAUSE_MS);
       client.process.kill('SIGCONT');
       return undefined;
@@ -44,9 +46,10 @@ export const EXECUTORS: readonly Trouble[] = [
   {
     name: 'the client is stopped for a minute, and wakes while another is at work',
     at: 'arrive',
-    strike: async ({ api, client, cluster }) => {
-      const stop = await sabotage(api, { [FAULT.readyAfter]: '45s' }, () => true);
+    strike: async ({ client, cluster, release }) => {
+      const stop = await sabotage(cluster, { [FAULT.readyAfter]: '45s' });
       client.process.kill('SIGSTOP');
+      release();
       const woken = sleep(PAUSE_MS).then(() => {
         client.process.kill('SIGCONT');
         return Date.now();
@@ -55,7 +58,7 @@ export const EXECUTORS: readonly Trouble[] = [
       await runClient(cluster.kubeconfig, 'resume');
       const since = await woken;
       await client.ended;
-      stop();
+      await stop();
       const made = changesBy(readFileSync(cluster.auditLog, 'utf8'), 'restricted', since);
       if (made.length > 0) throw new Error(`it changed after it woke: ${made.join(', ')}`);
       return undefined;

@@ -33,6 +33,10 @@ export const NO_START: readonly Trouble[] = [
     at: 'arrive',
     strike: async ({ api }) => {
       await api.post(QUOTA, { metadata: { name: 'tight' }, spec: { hard: { pods: '7' } } });
+      await until('the quota is in force', async () => {
+        const { status } = await api.get<{ status: { used?: object } }>(`${QUOTA}/tight`);
+        return status.used !== undefined;
+      });
       return () => api.delete(`${QUOTA}/tight`);
     },
     reason: /exceeded quota: tight/,
@@ -41,10 +45,7 @@ export const NO_START: readonly Trouble[] = [
     name: 'an image name is invalid',
     quick: 'rollback',
     at: 'arrive',
-    strike: async ({ api }) => {
-      const stop = await sabotage(api, { [FAULT.waiting]: 'InvalidImageName' }, () => true);
-      return async () => stop();
-    },
+    strike: ({ cluster }) => sabotage(cluster, { [FAULT.waiting]: 'InvalidImageName' }),
     reason: /InvalidImageName/,
   },
   ...[-10, 0, 10].map((priority): Trouble => {

@@ -40,13 +40,13 @@ export const SCALING: readonly Trouble[] = [
   {
     name: 'a loop applies the number of replicas again every 3 s',
     at: 'arrive',
-    strike: async ({ api }) => {
-      const stop = await sabotage(api, { [FAULT.readyAfter]: '4s' }, () => true);
+    strike: async ({ api, cluster }) => {
+      const stop = await sabotage(cluster, { [FAULT.readyAfter]: '4s' });
       const again = () => api.patch(`${WEB}?fieldManager=somebody`, { spec: { replicas: 3 } });
       const timer = setInterval(() => again().catch(() => undefined), 3_000);
       return async () => {
         clearInterval(timer);
-        stop();
+        await stop();
       };
     },
     check: (scene) => webIs(scene, 3),

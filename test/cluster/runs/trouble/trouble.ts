@@ -1,7 +1,8 @@
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import type { Api, KubernetesObject, List } from '../../api.ts';
+import type { Api, List } from '../../api.ts';
 import type { Bed } from '../../bed.ts';
+import { JOURNAL } from '../../busy/scenario.ts';
 import type { Cases } from '../../cases.ts';
 import { type Ended, runClient, startClient } from '../../client.ts';
 import type { Promised } from '../../judge/judge.ts';
@@ -37,6 +38,8 @@ export interface Scene {
   readonly client: ReturnType<typeof startClient>;
   /** Between `apply` and the API server. */
   readonly proxy: Proxy;
+  /** Lets the client's writes through, which otherwise wait until `strike` returns. */
+  readonly release: () => void;
 }
 
 /** A fault that is injected during `apply`. */
@@ -84,14 +87,22 @@ export async function meet(cases: Cases, bed: Bed, trouble: Trouble, ending: End
       const wrong: string[] = [];
       const promised = { slots: plan.slots, end, downtime: lost };
       const faults = await judged(cluster, promised, async () => {
-        const { reached } = await stageOf(api, trouble.at);
         const proxy = new Proxy(cluster.accessOf('restricted'));
+        const { reached, release } = holdAt(trouble.at, proxy, api);
         const kubeconfig = cluster.kubeconfigOf('restricted', await proxy.start());
         const client = startClient(kubeconfig, ['apply', file, '--yes', ...(trouble.flags ?? [])]);
         await Promise.race([reached, client.ended]);
-        const scene = { api, cluster, client, proxy, moves: plan.slots.flatMap(({ moves }) => moves) };
+        const scene = {
+          api,
+          cluster,
+          client,
+          proxy,
+          release,
+          moves: plan.slots.flatMap(({ moves }) => moves),
+        };
         const struck = Date.now();
         const mend = await trouble.strike(scene).catch((error: Error) => void wrong.push(error.message));
+        release();
         const ended = await client.ended;
         proxy.stop();
         const took = Math.round((Date.now() - struck) / 1000);
@@ -114,19 +125,21 @@ function endingFaults({ code, stderr }: Ended, reason: RegExp | undefined): stri
   return isRight ? [] : [`apply ended with ${code}, not ${reason ?? 0}:\n${stderr}`];
 }
 
-/** Returns once its watch has started. @returns `reached`, which resolves when the run gets to the stage */
-async function stageOf(api: Api, stage: Trouble['at']): Promise<{ readonly reached: Promise<void> }> {
-  const path = '/api/v1/namespaces/restow-system/configmaps';
-  const { metadata } = await api.get<List<KubernetesObject>>(path);
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const stop = await api.watch<KubernetesObject & { data?: { progress?: string } }>(
-    path,
-    metadata.resourceVersion,
-    ({ object }) => {
-      if (JSON.parse(object.data?.progress ?? '{}').stage === stage) resolve();
-    },
-  );
-  return { reached: promise.then(stop) };
+/** Holds the client's writes from the start of a stage until `release`, so that a run cannot outpace its fault. */
+function holdAt(
+  stage: Trouble['at'],
+  proxy: Proxy,
+  api: Api,
+): { reached: Promise<void>; release: () => void } {
+  const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  proxy.beforeWrite = async () => {
+    // The first writes come before the journal exists.
+    const journal = await api.get<{ data: { progress?: string } }>(JOURNAL).catch(() => undefined);
+    if (JSON.parse(journal?.data.progress ?? '{}').stage !== stage) return;
+    reached.resolve();
+    await released.promise;
+  };
+  return { reached: reached.promise, release: released.resolve };
 }
 
 /** @returns how `web` differs from the expected replica count and image */
