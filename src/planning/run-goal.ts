@@ -9,9 +9,10 @@ import { FAULTS } from '../model/plan/objective.ts';
 import type { Move, Plan } from '../model/plan.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import { policyCost } from '../reasons/policy-cost.ts';
+import { brokenSoFar, type RunState } from '../rules/rest-of-run.ts';
+import { type Slots, withCurrentSlots, withoutPods } from '../rules/slot-check.ts';
 import { WHAT_IF } from './what-if.ts';
 
-type Slots = readonly { readonly moves: readonly Move[] }[];
 /** Lower is better, and earlier entries count first. */
 type Measure = readonly number[];
 
@@ -74,11 +75,30 @@ const WORDS = {
   room: ['no pod needs the room any more', 'the moves would no longer make room for the pods'],
 };
 
+/** Why the slots no longer serve the run's goal. Moves that mend a limit which the run has broken always do. */
+export function againstGoal(goal: RunGoal | undefined, run: RunState, slots: Slots): LostGoal | undefined {
+  if (!goal) return undefined;
+  const { snapshot, unrestricted = snapshot, start } = run;
+  const nodes = new Map(unrestricted.nodes.map((node) => [node.name, node]));
+  const possible = withCurrentSlots(
+    withoutPods(slots, ({ to }) => !nodes.has(to)),
+    unrestricted,
+  );
+  const lost = lostGoal(goal, unrestricted, possible, () => {
+    const { snapshot: initial, moves } = start();
+    return {
+      moves,
+      snapshot: { ...initial, nodes: initial.nodes.map((node) => nodes.get(node.name) ?? node) },
+    };
+  });
+  return lost && brokenSoFar(run, slots).length === 0 ? lost : undefined;
+}
+
 /**
  * Why the slots do not serve the goal. Undefined if they do.
  * @param start the cluster without the run's finished moves, and those moves
  */
-export function lostGoal(
+function lostGoal(
   goal: RunGoal,
   snapshot: Snapshot,
   slots: Slots,

@@ -14,6 +14,21 @@ export function movesOf(slots: Slots): Move[] {
   return slots.flatMap((slot) => slot.moves);
 }
 
+/** Drops every move of the pods that have a matching move, so that no pod is left with half its route. */
+export function withoutPods<Slot extends Slots[number]>(
+  slots: readonly Slot[],
+  isDropped: (move: Move) => boolean,
+): Slot[] {
+  const dropped = new Set(movesOf(slots).filter(isDropped).map(podOf));
+  return slots
+    .map((slot) => ({ ...slot, moves: slot.moves.filter((move) => !dropped.has(podOf(move))) }))
+    .filter(({ moves }) => moves.length > 0);
+}
+
+function podOf({ workload, replica }: Move): string {
+  return `${workload.split('/')[0]}/${replica}`;
+}
+
 /** The snapshot after the slots' moves. */
 export function afterSlots(snapshot: Snapshot, slots: Slots): Snapshot {
   return applyPlan(snapshot, { slots: slots.map(({ moves }) => ({ moves: [...moves] })) });
@@ -41,10 +56,7 @@ export function withCurrentSlots(slots: Slots, snapshot: Snapshot): { moves: Mov
   for (const workload of snapshot.workloads)
     for (const { name } of replicasOf(workload))
       workloads.set(`${workload.namespace ?? 'default'}/${name}`, workloadKey(workload));
-  const renamed = (move: Move): Move => {
-    const namespace = move.workload.split('/')[0];
-    return { ...move, workload: workloads.get(`${namespace}/${move.replica}`) ?? move.workload };
-  };
+  const renamed = (move: Move): Move => ({ ...move, workload: workloads.get(podOf(move)) ?? move.workload });
   return slots.map(({ moves }) => ({ moves: moves.map(renamed) }));
 }
 

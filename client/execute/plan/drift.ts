@@ -7,18 +7,17 @@ import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { withoutReplicas } from '../../../src/planning/drain/pods.ts';
 import { signedMoney } from '../../../src/planning/report/wording.ts';
-import { type LostGoal, lostGoal } from '../../../src/planning/run-goal.ts';
-import { brokenSoFar, reserveViolations, violationsOf } from '../../../src/rules/rest-of-run.ts';
-import { withCurrentSlots } from '../../../src/rules/slot-check.ts';
+import { againstGoal } from '../../../src/planning/run-goal.ts';
+import { reserveViolations, violationsOf } from '../../../src/rules/rest-of-run.ts';
 import { podKey } from '../observe/lookup.ts';
-import { afterSlots, downtimeOf, movesOf, type RunSlot, withoutPods } from './approval.ts';
+import { afterSlots, downtimeOf, movesOf, type RunSlot } from './approval.ts';
 import type { RepairInput } from './repair-input.ts';
 
 /** How the cluster has drifted from the plan. Empty if the rest of the plan holds as it is. */
 export function driftOf(input: RepairInput): string[] {
   const { plannedSlots, blockers, approval } = input;
   const added = addedTraffic(input, plannedSlots) ?? 0n;
-  const lost = againstGoal(input, plannedSlots);
+  const lost = againstGoal(approval.goal, input, plannedSlots);
   return [
     ...(lost ? [lost.why] : []),
     ...[...blockers].map(([node, { why }]) => `${node}: ${why}`),
@@ -33,25 +32,6 @@ export function driftOf(input: RepairInput): string[] {
 }
 
 const TRAFFIC = 'the added traffic would cost more than the moves save';
-
-/** Why the slots no longer serve the run's goal. Moves that mend a limit which the run has broken always do. */
-export function againstGoal(input: RepairInput, slots: readonly RunSlot[]): LostGoal | undefined {
-  const { snapshot, unrestricted = snapshot, approval, start } = input;
-  if (!approval.goal) return undefined;
-  const nodes = new Map(unrestricted.nodes.map((node) => [node.name, node]));
-  const possible = withCurrentSlots(
-    withoutPods(slots, ({ to }) => !nodes.has(to)),
-    unrestricted,
-  );
-  const lost = lostGoal(approval.goal, unrestricted, possible, () => {
-    const { snapshot: initial, moves } = start();
-    return {
-      moves,
-      snapshot: { ...initial, nodes: initial.nodes.map((node) => nodes.get(node.name) ?? node) },
-    };
-  });
-  return lost && brokenSoFar(input, slots).length === 0 ? lost : undefined;
-}
 
 /** Whether the slots keep every rule but the reserve, to which `withinReserve` fits them. */
 export function isValid(input: RepairInput, slots: readonly RunSlot[]): boolean {
