@@ -70,7 +70,7 @@ test('GPU pods stay packed', async () => {
 test('the bill comes before spread and calls, and the plan says so', async () => {
   const found = await makeRoom(rented);
   expect(nodesOf(found)).toEqual(['iowa-0', 'iowa-0']);
-  expect(found.warnings).toMatchObject([{ cause: 'one-node', workloads: ['default/web'] }]);
+  expect(found.warnings).toMatchObject([{ cause: 'one-node', subject: 'default/web' }]);
 });
 
 test('traffic charges and communicationPrice outweigh a cheaper node', async () => {

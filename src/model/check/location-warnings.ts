@@ -1,7 +1,7 @@
 /** The rules on spread read only zone labels. These warnings also read stated locations. */
 import type { Warning } from '../plan.ts';
 import { ZONE } from '../scheduling/pod-selection.ts';
-import { firstAndMore, planWarning } from '../warnings/plan-causes.ts';
+import { firstAndMore, planWarning, workloadsWarning } from '../warnings/plan-causes.ts';
 import type { CheckContext } from './context.ts';
 import type { Placed } from './facts.ts';
 import { gatherings } from './keep-majority.ts';
@@ -44,18 +44,10 @@ function gathered(context: CheckContext): Warning[] {
     const [most, size] = [fullest(after), sizeOf(after)];
     if (warned.has(name) || 2 * most < size || most <= Math.max(1, fullest(before))) return [];
     const message = `One location gets ${most} of the ${size} members of ${name}, so its loss would leave no majority.${remedy}`;
-    return planWarning(
-      'majority-in-one-location',
-      name,
-      message,
-      Array.from(members, (w) => workloads[w].key),
-    );
+    return planWarning('majority-in-one-location', name, message);
   });
   const message = `All replicas of ${firstAndMore(shrunk)} end in one location.${remedy}`;
-  return [
-    ...majorities,
-    ...(shrunk.length > 0 ? [planWarning('one-location', 'keepSpread', message, shrunk)] : []),
-  ];
+  return [...majorities, ...(shrunk.length > 0 ? [workloadsWarning('one-location', shrunk, message)] : [])];
 }
 
 /** Safeguards that were asked for, but that lack the facts to act on. */

@@ -6,7 +6,7 @@ import type { Schedule } from '../../model/problem.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toProblem } from '../../model/to-problem.ts';
 import { counted } from '../../model/values/counted.ts';
-import { planWarning } from '../../model/warnings/plan-causes.ts';
+import { workloadsWarning } from '../../model/warnings/plan-causes.ts';
 import type { Placed } from '../room/complete.ts';
 import { keepsRoom } from '../room/keep-room.ts';
 import { losingRoom } from '../room/waiting-pods.ts';
@@ -33,7 +33,7 @@ export function soleNodeWarnings(layout: Placed['layout']): Warning[] {
   if (!gathered?.length) return [];
   const workloads = [...new Set(gathered.map(({ pod }) => pod.name))].sort();
   const message = `All replicas of ${named(workloads)} share one node, because the search found no second node at the same cost. To require one, add a pod anti-affinity or a topology spread constraint.`;
-  return [planWarning('one-node', 'makeRoom', message, workloads)];
+  return [workloadsWarning('one-node', workloads, message)];
 }
 
 /** For a plan without `keepRoom`. @param staying the empty nodes that stay */

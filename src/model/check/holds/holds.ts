@@ -7,7 +7,7 @@ import { byName } from '../../replicas/placement.ts';
 import { holdIn } from '../../scheduling/holds.ts';
 import { parseAmount } from '../../score.ts';
 import { counted } from '../../values/counted.ts';
-import { firstAndMore, holdAdvice, planWarning } from '../../warnings/plan-causes.ts';
+import { firstAndMore, holdAdvice, planWarning, workloadsWarning } from '../../warnings/plan-causes.ts';
 import type { CheckContext } from '../context.ts';
 import { placedInTheEnd } from '../outcome.ts';
 import { spareNodes } from '../reserve-scenarios.ts';
@@ -155,7 +155,7 @@ function driftWarnings(
           loose,
         ),
       ]
-    : [planWarning('rollout-undoes', 'holdLocations', risk + holdAdvice(), loose)];
+    : [workloadsWarning('rollout-undoes', loose, risk + holdAdvice())];
 }
 
 function holdWarnings(
