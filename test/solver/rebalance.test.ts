@@ -182,6 +182,17 @@ test('a repair names the option for what it leaves', async () => {
   expect(await screen(SLOW, '--repair')).toContain('try --rebalance');
 });
 
+test('a limit that the spread blocks names the option that meets it', async () => {
+  const snapshot = {
+    ...SLOW,
+    workloads: [appOn('api', 'a1 b1'), pinned('cache', 'b1'), pinned('db', 'a1 b1')],
+  };
+  expect(await screen(snapshot, '--rebalance')).toContain('--pack gives it up');
+  const packed = await screen(snapshot, '--rebalance', '--pack');
+  expect(packed).toContain('0 of 1 limits met before, 1 after');
+  expect(packed).not.toContain('gives it up');
+});
+
 test('the checker holds a plan to its nodes and its counts', async () => {
   const snapshot = {
     nodes: [...zonedNodes('a1 a2 a3'), ...zonedNodes('b1', { billedWhenEmpty: false })],

@@ -192,6 +192,11 @@ export function status(
   return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and movable pods${price}${limits && `; limited by ${limits}`}`;
 }
 
+/** What the integer program added to the start of the strategy `ilp`. */
+export function programText({ warnings }: Plan): string {
+  return warnings.find(({ cause }) => cause?.startsWith('ilp-'))?.message ?? '';
+}
+
 /** The status of a plan for a saving, without the terms of the optimizer. */
 export function proofText(plan: Plan): string {
   const { options, objective, violations = [] } = plan;
