@@ -6,6 +6,7 @@ import type { Move, Plan } from '../model/plan.ts';
 import { replicasOf } from '../model/replicas/replicas.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
+import { podKey } from './pod-key.ts';
 import { carriedBy } from './under-rules.ts';
 
 export type Slots = readonly { readonly moves: readonly Move[] }[];
@@ -19,14 +20,10 @@ export function withoutPods<Slot extends Slots[number]>(
   slots: readonly Slot[],
   isDropped: (move: Move) => boolean,
 ): Slot[] {
-  const dropped = new Set(movesOf(slots).filter(isDropped).map(podOf));
+  const dropped = new Set(movesOf(slots).filter(isDropped).map(podKey));
   return slots
-    .map((slot) => ({ ...slot, moves: slot.moves.filter((move) => !dropped.has(podOf(move))) }))
+    .map((slot) => ({ ...slot, moves: slot.moves.filter((move) => !dropped.has(podKey(move))) }))
     .filter(({ moves }) => moves.length > 0);
-}
-
-function podOf({ workload, replica }: Move): string {
-  return `${workload.split('/')[0]}/${replica}`;
 }
 
 /** The snapshot after the slots' moves. */
@@ -56,7 +53,7 @@ export function withCurrentSlots(slots: Slots, snapshot: Snapshot): { moves: Mov
   for (const workload of snapshot.workloads)
     for (const { name } of replicasOf(workload))
       workloads.set(`${workload.namespace ?? 'default'}/${name}`, workloadKey(workload));
-  const renamed = (move: Move): Move => ({ ...move, workload: workloads.get(podOf(move)) ?? move.workload });
+  const renamed = (move: Move): Move => ({ ...move, workload: workloads.get(podKey(move)) ?? move.workload });
   return slots.map(({ moves }) => ({ moves: moves.map(renamed) }));
 }
 

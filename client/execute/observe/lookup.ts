@@ -1,7 +1,7 @@
 /** Looks up pods and their owners in a listing of the cluster. Each listing is indexed once. */
 import type { Deployment, ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
-import type { Move } from '../../../src/model/plan.ts';
+import { namespaceOf, podKey } from '../../../src/rules/pod-key.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { controllerOf, nameOf } from './pods.ts';
 
@@ -31,13 +31,7 @@ export function podsByName(collected: Collected): ReadonlyMap<string, Pod> {
   return indexOf(collected).pods;
 }
 
-export function namespaceOf({ workload }: Pick<Move, 'workload'>): string {
-  return workload.split('/')[0];
-}
-
-export function podKey(move: Pick<Move, 'workload' | 'replica'>): string {
-  return `${namespaceOf(move)}/${move.replica}`;
-}
+export { namespaceOf, podKey };
 
 /** The pod's ReplicaSet or StatefulSet, and the Deployment that owns that. */
 export function ownersOf(
