@@ -32,6 +32,7 @@ test.each([
   ['90777d15', 'postgres-data-5'],
   ['f82c0e83', 'postgres-data-6'],
   ['92f5bc2e', 'postgres-data-7'],
+  ['31aedf03', 'postgres-data-8'],
 ])('the PostgreSQL database of %s, with its queue, gives the same responses', async (_, folder) => {
   // The output of `pg_dump --inserts` after the server was killed. Never regenerate it.
   const dump = gunzipSync(readFileSync(`test/released/${folder}/dump.sql.gz`)).toString();

@@ -4,7 +4,12 @@ import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-export const RELEASE_COMMITS = { '0.3': '90777d15', '0.4': 'f82c0e83', '0.5': '92f5bc2e' } as const;
+export const RELEASE_COMMITS = {
+  '0.3': '90777d15',
+  '0.4': 'f82c0e83',
+  '0.5': '92f5bc2e',
+  '0.6': '31aedf03',
+} as const;
 
 /** Unpacks a release from the history, with today's dependencies. @returns its folder */
 export function checkOut(commit: string, parent: string): string {

@@ -67,13 +67,18 @@ test('the options of version 0.4 work in the library, and a plan that it saved i
   expect((await plan(hand, { rebalance: true })).objective.faults).toBeDefined();
 });
 
-test('a plan that version 0.5 saved opens with its rules, and is checked and continued', async () => {
-  const [saved, shop] = ['test/released/plan-7.json', 'examples/shop/snapshot.json'].map((file) =>
+test.each([
+  ['0.5', 'plan-7'],
+  ['0.6', 'plan-8'],
+])('a plan that version %s saved opens with its rules, and is checked and continued', async (_, name) => {
+  const [saved, shop] = [`test/released/${name}.json`, 'examples/shop/snapshot.json'].map((file) =>
     JSON.parse(readFileSync(file, 'utf8')),
   );
   expect(readPlan(saved)).toEqual(saved);
   expect(check(shop, saved).violations).toEqual([]);
-  expect(await plan(shop, { ...saved.rules.options, from: saved })).toMatchObject({
+  expect(
+    await plan(shop, { ...saved.rules.options, holdLocations: saved.options.holdLocations, from: saved }),
+  ).toMatchObject({
     cost: saved.cost,
     rules: saved.rules,
   });

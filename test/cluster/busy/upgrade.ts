@@ -14,7 +14,16 @@ import { WEB } from '../runs/web.ts';
 import stored from './released-run.json' with { type: 'json' };
 import { APPS, assertExit, DEFAULT_PODS, type Driver, JOURNAL, type Scenario } from './scenario.ts';
 
-const RELEASES = ['191d912', 'cbf18b4', '8dbd2fcd', 'cc1f0621', '90777d15', 'f82c0e83', '92f5bc2e'];
+const RELEASES = [
+  '191d912',
+  'cbf18b4',
+  '8dbd2fcd',
+  'cc1f0621',
+  '90777d15',
+  'f82c0e83',
+  '92f5bc2e',
+  '31aedf03',
+];
 
 /** Names and uids of the objects in a scene, by a role that is the same in every cluster. */
 async function identitiesOf({ api }: Driver): Promise<Record<string, string>> {

@@ -1,0 +1,6 @@
+maxMoves: 12
+holdLocations: true
+reserve: rollouts
+exclude:
+  workloads:
+    - shop/checkout
