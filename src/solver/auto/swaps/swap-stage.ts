@@ -2,7 +2,7 @@
  * The phase `swap`: an iterated local search under the reserve. It changes the fleet, removes overload, and then mends
  * the failing scenarios by swaps, where `pack` would answer them with more room.
  */
-import { hasLatencyLimits, type Problem } from '../../../model/problem.ts';
+import type { Problem } from '../../../model/problem.ts';
 import { spareNodes } from '../../end-state.ts';
 import { evaluate, levelsOf } from '../../levels.ts';
 import { scoreOf } from '../../objective.ts';
@@ -35,9 +35,9 @@ const PROMISE = { certain: 0.2, leastChance: 0.1, evictions: 0.3 };
 /** Beside a saving that large, moves hardly matter while the reserve is mended. */
 const PROMISING_MOVE_COST = 0.1;
 
-/** The most work units of the phase at the default limit. The swaps do not watch latency or traffic. */
+/** The most work units of the phase at the default limit. */
 export function swapWork(problem: Problem): number {
-  if (!hasReserve(problem) || hasLatencyLimits(problem) || problem.communication) return 0;
+  if (!hasReserve(problem)) return 0;
   const replicas = problem.movableReplicas;
   const nodes = new Set(problem.groupNode).size;
   const fading = Math.min(1, (SWAPS.fadesTo - nodes) / (SWAPS.fadesTo - SWAPS.fadesFrom));
