@@ -212,6 +212,13 @@ export function hasLatencyLimits({ callFrom, paths, routing }: Problem): boolean
   return callFrom.length + paths.length + (routing?.limits.length ?? 0) > 0;
 }
 
+/** Under `latencyIn: end`, a schedule is built without its latency limits, and then tested as a whole. */
+export function withoutLatencyLimits(problem: Problem): Problem {
+  const none = new Int32Array(0);
+  const routing = problem.routing && { ...problem.routing, limits: [] };
+  return { ...problem, callFrom: none, callTo: none, paths: [], routing };
+}
+
 /** Whether there are limits on paths, bandwidth or local routes, which involve several workloads and nodes at once. */
 export function isNetworked({ paths, links, routing }: Problem): boolean {
   return paths.length + links.length + (routing ? routing.limits.length + routing.loads.length : 0) > 0;

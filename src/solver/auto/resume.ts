@@ -1,8 +1,10 @@
 /** The option `from`: keeps the moves of an earlier plan that still hold, and repairs the rest. */
+
 import { LIMITS } from '../../model/limits.ts';
 import { CLEAR_GAIN_PPM, needsFullSearch } from '../../model/options/from.ts';
 import { priceLevel } from '../../model/plan/objective.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { hasLatencyLimits, withoutLatencyLimits } from '../../model/problem.ts';
 import { endStateOf, spareNodes } from '../end-state.ts';
 import { type GroupMove, groupFinder, type IsFixed } from '../group-finder.ts';
 import { levelsOf, pinnedNodes } from '../levels.ts';
@@ -10,6 +12,7 @@ import { rankOf, scoreOf } from '../objective.ts';
 import { levelClaims } from '../plan/level-claims.ts';
 import { billOf } from '../plan/money.ts';
 import { rowsOf } from '../schedule.ts';
+import { isFeasible } from '../state/feasibility.ts';
 import { ScheduleState } from '../state/schedule-state.ts';
 import { sum } from '../sum.ts';
 import type { Task } from '../task.ts';
@@ -164,6 +167,10 @@ function* fillGaps(packing: Packing, displaced: number[]): Task<void> {
 
 /** The earlier moves that every rule allows, each in its own slot. */
 function replay(problem: Problem): ScheduleState {
+  if (problem.latencyIn === 'end' && hasLatencyLimits(problem)) {
+    const whole = replay(withoutLatencyLimits(problem));
+    if (isFeasible(problem, whole.schedule())) return whole;
+  }
   const draft = new ScheduleState(problem, Math.min(problem.maxSlots, LIMITS.slots));
   for (const moves of earlierSlots(problem)) {
     const slot = draft.last + 1;
@@ -177,8 +184,8 @@ function replay(problem: Problem): ScheduleState {
         return false;
       });
     }
-    const tied = waiting.filter(([group]) => draft.latency.isTied(problem.groupWorkload[group]));
     const { ties } = replicasOf(problem);
+    const tied = waiting.filter(([group]) => ties.of(problem.groupWorkload[group]).length > 0);
     const components = Map.groupBy(tied, ([group]) =>
       Math.min(...ties.componentOf(problem.groupWorkload[group])),
     );

@@ -30,11 +30,15 @@ export function meetLimit(mending: Mending, limit: Limit): void {
   const oneByOne = (send: Send): (() => boolean)[] => [
     () => serveCallers(mending, limit, send),
     ...anchors.flatMap((anchor) =>
-      [...all.map((w) => [w]), all].map((movers) => () => gather(mending, movers, anchor, send, limit)),
+      [...all.map((w) => [w]), all].map(
+        (movers) => () => gather(mending, movers, anchor, send, () => limit.isMissed(faults.placed)),
+      ),
     ),
   ];
   const together = ringsAround(problem, all).map((movers) =>
-    anchors.map((anchor) => () => gatherAtOnce(mending, movers, anchor)),
+    anchors.flatMap((anchor) =>
+      [false, true].map((isClose) => () => gatherAtOnce(mending, movers, anchor, isClose)),
+    ),
   );
   for (const changes of [oneByOne(direct), oneByOne(withRoom), ...together]) {
     const meeting = changes.flatMap((change) => {
@@ -50,54 +54,72 @@ export function meetLimit(mending: Mending, limit: Limit): void {
   }
 }
 
-function distance({ delay, location }: Problem, anchor: number, node: number): number {
-  const longer = Math.max(delay(anchor, location[node]), delay(location[node], anchor));
-  return longer < 0 ? Number.MAX_SAFE_INTEGER : longer;
-}
-
 /** The nodes that would bring a replica nearer to a location, the nearest and emptiest first. */
-function nearer({ draft }: Mending, group: number, anchor: number): number[] {
+function nearer({ draft, ties }: Mending, group: number, anchor: number): number[] {
   const { problem, hosted } = draft;
-  const away = Array.from(hosted, (_, node) => distance(problem, anchor, node));
+  const away = Array.from(hosted, (_, node) => ties.distance(anchor, problem.location[node]));
   draft.evaluations += problem.nodes / 4;
   return [...away.keys()]
     .filter((node) => away[node] < away[problem.groupNode[group]] && draft.isOpen(group, node))
     .sort((a, b) => away[a] - away[b] || hosted[a] - hosted[b]);
 }
 
-/** Moves replicas toward a location, the farthest first, until the limit is met. @returns whether any moved */
+/** Moves replicas toward a location, the farthest first, while that is needed. @returns whether any moved */
 function gather(
   mending: Mending,
   movers: readonly number[],
   anchor: number,
   send: Send,
-  limit?: Limit,
+  isNeeded: (group: number) => boolean,
 ): boolean {
-  const { draft, faults } = mending;
+  const { draft, ties } = mending;
   const { problem, moves } = draft;
-  const away = (group: number): number => distance(problem, anchor, problem.groupNode[group]);
+  const away = (group: number): number => ties.distance(anchor, problem.location[problem.groupNode[group]]);
   for (const group of movers
     .flatMap((workload) => mending.movable(workload))
     .sort((a, b) => away(b) - away(a)))
-    while (draft.left[group] > 0 && (limit?.isMissed(faults.placed) ?? true))
-      if (!send(group, nearer(mending, group, anchor))) break;
+    while (draft.left[group] > 0 && isNeeded(group)) if (!send(group, nearer(mending, group, anchor))) break;
   return draft.moves > moves;
 }
 
-/** Partners whose limits are met may be able to move only in the same slot. */
-function gatherAtOnce(mending: Mending, movers: readonly number[], anchor: number): boolean {
-  const { draft } = mending;
-  const slot = Math.min(draft.last + 1, draft.slots);
+/**
+ * Partners whose limits are met may be able to move only together. That takes one slot, unless limits hold only in the end.
+ * @param isClose whether replicas near the anchor come closer too, as a local route may need
+ */
+function gatherAtOnce(
+  mending: Mending,
+  movers: readonly number[],
+  anchor: number,
+  isClose: boolean,
+): boolean {
+  const { draft, ties } = mending;
+  const { groupWorkload, groupNode, location, latencyIn } = draft.problem;
+  const first = latencyIn === 'end' ? 1 : Math.min(draft.last + 1, draft.slots);
   const moves: [group: number, target: number][] = [];
-  const send: Send = (group, targets) => {
-    const fitting = targets.filter((node) => draft.fits(draft.problem.groupWorkload[group], node, slot));
-    const target = fitting.find((node) => draft.keepsSides(group, node, slot)) ?? fitting.at(0);
-    if (target === undefined) return false;
+  const sendIn = (slot: number, group: number, target: number): boolean => {
+    if (!draft.fits(groupWorkload[group], target, slot)) return false;
+    const mark = draft.mark();
     draft.move(group, target, slot, 1);
-    moves.push([group, target]);
-    return true;
+    if (draft.keepsOwnTopology(group, target, slot)) return moves.push([group, target]) > 0;
+    draft.rollBack(mark);
+    return false;
   };
-  return gather(mending, movers, anchor, send) && draft.holdsAround(moves, slot);
+  const send: Send = (group, targets) => {
+    const last = latencyIn === 'end' ? Math.min(draft.last + 1, draft.slots) : first;
+    for (let slot = first; slot <= last; slot++) {
+      if (!draft.isWithinBudgets(group, slot)) continue;
+      const near = targets.filter(
+        (node) => isClose || ties.isNear(groupWorkload[group], anchor, location[node]),
+      );
+      // Rules that involve other workloads may hold only once those have moved too.
+      if (near.some((node) => draft.keepsSides(group, node, slot) && sendIn(slot, group, node))) return true;
+      if (near.some((node) => sendIn(slot, group, node))) return true;
+    }
+    return false;
+  };
+  const isNeeded = (group: number): boolean =>
+    isClose || !ties.isNear(groupWorkload[group], anchor, location[groupNode[group]]);
+  return gather(mending, movers, anchor, send, isNeeded) && draft.holdsAround(moves, first);
 }
 
 /** Where callers use their nearest callee, each location of late callers needs just one. */
@@ -118,7 +140,7 @@ function serveCallers(
     });
 }
 
-/** The workloads, then also those that share a latency limit with them, and so on. */
+/** The workloads, then also those that share a latency limit with them, and so on. The last ring has all that are tied. */
 function ringsAround({ callFrom, callTo, paths, routing }: Problem, workloads: number[]): number[][] {
   const ties = [
     ...Array.from(callFrom, (from, call) => [from, callTo[call]]),
@@ -126,11 +148,10 @@ function ringsAround({ callFrom, callTo, paths, routing }: Problem, workloads: n
     ...paths.map((path) => path.workloads),
   ];
   const rings = [workloads];
-  while (rings.length <= MOST.rings) {
+  for (;;) {
     const inner = new Set(rings.at(-1));
     const outer = inner.union(new Set(ties.filter((tie) => tie.some((w) => inner.has(w))).flat()));
-    if (outer.size === inner.size) break;
-    rings.push([...outer]);
+    if (outer.size === inner.size) return rings;
+    rings[Math.min(rings.length, MOST.rings + 1)] = [...outer];
   }
-  return rings;
 }

@@ -1,10 +1,12 @@
 /** The neighbourhoods of the option `rebalance` that move one replica of a workload to a better node. */
+
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { better } from '../levels.ts';
 import { rowsOf } from '../schedule.ts';
 import { NodeGroups } from '../search/context.ts';
 import { firstSlot } from '../search/fit.ts';
 import { type ScheduleState, scheduleStateOf } from '../state/schedule-state.ts';
+import { Ties } from '../state/ties.ts';
 import { type Faults, groupsOf } from './faults.ts';
 import { TargetClasses } from './target-classes.ts';
 
@@ -14,6 +16,7 @@ const MOST = { fullNodes: 6, evictions: 4, refusals: 8 };
 export class Mending {
   readonly draft: ScheduleState;
   readonly faults: Faults;
+  readonly ties: Ties;
   readonly #problem: Problem;
   readonly #groups: NodeGroups;
   readonly #isAllowed: ((schedule: Schedule) => boolean) | undefined;
@@ -33,6 +36,7 @@ export class Mending {
   ) {
     this.draft = scheduleStateOf(problem, rowsOf(schedule), problem.maxSlots);
     this.faults = this.draft.faults as Faults;
+    this.ties = new Ties(problem);
     this.#problem = problem;
     this.#depth = depth;
     this.#groups = new NodeGroups(problem);

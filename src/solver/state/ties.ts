@@ -10,20 +10,23 @@ export interface Tie {
 
 /**
  * Tells which replicas must change location together. Every limit is treated as one between all pairs of replicas,
- * and a path as limits of 0 between its neighbours. That is sufficient for the rules but not necessary, so no
- * bound may rely on it.
+ * and a path as equal shares of its limit between neighbours. That only guides the searches, so no rule or bound may
+ * rely on it.
  */
 export class Ties {
   readonly #problem: Problem;
   readonly #ties: Tie[][];
+  /** Filled on demand, [location]. */
+  readonly #byDistance: (number[] | undefined)[] = [];
 
   constructor(problem: Problem) {
     this.#problem = problem;
     this.#ties = new Array<Tie[]>(problem.workloads).fill([]);
     for (const [call, from] of problem.callFrom.entries())
       this.#add(from, problem.callTo[call], problem.callLimit[call]);
-    for (const { workloads } of problem.paths)
-      for (let i = 1; i < workloads.length; i++) this.#add(workloads[i - 1], workloads[i], 0);
+    for (const { workloads, limit } of problem.paths)
+      for (let i = 1; i < workloads.length; i++)
+        this.#add(workloads[i - 1], workloads[i], limit / (workloads.length - 1));
   }
 
   of(workload: number): readonly Tie[] {
@@ -41,6 +44,29 @@ export class Ties {
     const latency = isCaller ? delay(now, other) : delay(other, now);
     if (latency < 0) return false;
     return latency <= limit || latency <= (isCaller ? delay(start, otherStart) : delay(otherStart, start));
+  }
+
+  /** The longer latency of both directions. It is infinite if neither is known. */
+  distance(g: number, h: number): number {
+    const longer = Math.max(this.#problem.delay(g, h), this.#problem.delay(h, g));
+    return longer < 0 ? Number.POSITIVE_INFINITY : longer;
+  }
+
+  /** Whether all limits of the workload hold between two locations, as they usually do between the zones of a region. */
+  isNear(workload: number, g: number, h: number): boolean {
+    const distance = this.distance(g, h);
+    return g === h || this.#ties[workload].every(({ limit }) => distance <= limit);
+  }
+
+  /** The locations at a known distance from this one: itself, and then the nearest first. */
+  around(location: number): readonly number[] {
+    this.#byDistance[location] ??= [
+      location,
+      ...[...new Array(this.#problem.locations).keys()]
+        .filter((other) => other !== location && Number.isFinite(this.distance(location, other)))
+        .sort((a, b) => this.distance(location, a) - this.distance(location, b)),
+    ];
+    return this.#byDistance[location];
   }
 
   /** The workloads that limits connect to this one, directly or not, itself included. */

@@ -1,4 +1,4 @@
-import type { AtMost, Even } from '../../../model/problem/forms.ts';
+import type { AtMost, Even, Skew } from '../../../model/problem/forms.ts';
 import { hasLatencyLimits, type Problem } from '../../../model/problem.ts';
 import { admissionKey, type Fleet } from '../selection/fleet.ts';
 
@@ -27,7 +27,7 @@ export interface Cells {
 }
 
 export interface CellRule {
-  readonly rule: AtMost | Even;
+  readonly rule: AtMost | Even | Skew;
   /** −1 for a cell in no domain, [cell]. */
   readonly domainOf: Int32Array;
   /** The position of its first domain among those of all rules. */
@@ -95,7 +95,7 @@ function cellRules(problem: Problem, cells: readonly number[][]): Pick<Cells, 'r
   let domains = 0;
   for (const rule of problem.domainRules) {
     const domainOf = byCell.get(rule.domainOf);
-    if (!domainOf || (rule.form !== 'at-most' && rule.form !== 'even')) continue;
+    if (!domainOf || rule.form === 'partner') continue;
     const cellRule = { rule, domainOf, offset: domains };
     for (const w of rule.counted) rulesOf[w] = [...rulesOf[w], cellRule];
     domains += rule.domains;

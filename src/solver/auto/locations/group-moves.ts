@@ -1,4 +1,5 @@
 import type { Rng } from '../../rng.ts';
+import type { Tie } from '../../state/ties.ts';
 import type { Assignment } from './assignment.ts';
 
 /** The most workloads that one move along calls takes with it. */
@@ -13,25 +14,34 @@ export class GroupMoves {
   /** The number of the last `#cluster` that reached the workload, [workload]. */
   readonly #visited: Int32Array;
   #clusters = 0;
+  /** The number of the last `send` that took the replica, [replica]. */
+  readonly #sent: Int32Array;
+  #sends = 0;
+  /** If the current `send` keeps the layout of its group: where the replicas of each location go. */
+  #layout: Map<number, number> | undefined;
 
   constructor(assignment: Assignment, random: Rng) {
     const { workloads, budgets } = assignment.problem;
     this.#assignment = assignment;
     this.#random = random;
     this.#visited = new Int32Array(workloads);
+    this.#sent = new Int32Array(assignment.replicas.count);
     this.#budgetsOf = new Array<number[]>(workloads).fill([]);
     for (const [b, { over, weight }] of budgets.entries())
       for (const w of over === 'slot' ? weight.keys() : []) this.#budgetsOf[w] = [...this.#budgetsOf[w], b];
   }
 
-  /** Sends a replica to another location, with all replicas that latency limits force to follow in the same slot. */
+  /** Sends a replica to another location, with all replicas that latency limits force to follow. */
   send(first: number, location: number): boolean {
     const { replicas } = this.#assignment;
+    const from = this.#assignment.locationOf(first);
     if (!this.#enter(first, location)) return false;
     if (replicas.ties.of(replicas.workload[first]).length === 0) return true;
     const batch = [first];
-    for (const replica of batch) if (!this.#pullPartners(replica, location, batch)) return false;
-    return batch.length === 1 || this.#fitsOneSlot(batch);
+    this.#sent[first] = ++this.#sends;
+    this.#layout = this.#sends % 2 === 0 ? new Map([[from, location]]) : undefined;
+    for (const replica of batch) if (!this.#pullPartners(replica, batch)) return false;
+    return batch.length === 1 || this.#mayCross(batch);
   }
 
   /**
@@ -118,9 +128,10 @@ export class GroupMoves {
     return best >= 0;
   }
 
-  /** Sends the partners that are now too far from the replica to its location, and adds them to the batch. */
-  #pullPartners(replica: number, now: number, batch: number[]): boolean {
+  /** Sends the partners that are now too far from the replica after it, and adds them to the batch. */
+  #pullPartners(replica: number, batch: number[]): boolean {
     const assignment = this.#assignment;
+    const now = assignment.locationOf(replica);
     const { replicas, problem } = assignment;
     const { groupStart, groupMovable, groupNode, location } = problem;
     const { ties, first } = replicas;
@@ -133,7 +144,7 @@ export class GroupMoves {
         for (let other = first[group]; other < first[group + 1]; other++) {
           const there = assignment.locationOf(other);
           if (ties.allows(tie, start, now, home, there)) continue;
-          if (there === now || !this.#enter(other, now)) return false;
+          if (there === now || !this.#follow(other, now, tie)) return false;
           batch.push(other);
         }
       }
@@ -141,9 +152,25 @@ export class GroupMoves {
     return true;
   }
 
-  #fitsOneSlot(batch: readonly number[]): boolean {
+  /** Sends a replica to a location within a limit of this one. A spread keeps siblings from all taking the nearest. */
+  #follow(replica: number, location: number, { limit }: Tie): boolean {
+    if (this.#sent[replica] === this.#sends) return false;
+    this.#sent[replica] = this.#sends;
+    const { ties } = this.#assignment.replicas;
+    const enters = (near: number): boolean =>
+      (near === location || ties.distance(location, near) <= limit) && this.#enter(replica, near);
+    const [layout, from] = [this.#layout, this.#assignment.locationOf(replica)];
+    if (layout && !layout.has(from)) {
+      const taken = new Set(layout.values());
+      layout.set(from, ties.around(location).find((near) => !taken.has(near)) ?? location);
+    }
+    return (layout !== undefined && enters(layout.get(from) as number)) || ties.around(location).some(enters);
+  }
+
+  /** Where limits hold after every slot, a batch must fit into the budgets of one. */
+  #mayCross(batch: readonly number[]): boolean {
     const { problem, replicas } = this.#assignment;
-    if (problem.latencyIn === 'copies') return false;
+    if (problem.latencyIn !== 'slots') return problem.latencyIn === 'end';
     if (batch.length > problem.sourcesPerSlot)
       if (new Set(batch.map((replica) => replicas.home[replica])).size > problem.sourcesPerSlot) return false;
     if (problem.budgets.length === 0) return true;

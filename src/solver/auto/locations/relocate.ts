@@ -18,6 +18,18 @@ export function* relocate(packing: Packing, { cell, cells, isOpen }: Assignment)
       insert(packing, replica, openAt[cells.location[cell[replica]]], move)
     );
   };
+  const isNear = (replica: number, target: number): boolean =>
+    replicas.ties.isNear(replicas.workload[replica], cells.location[cell[replica]], problem.location[target]);
+  /** Cells know no rule about single nodes. So a refused replica takes an open node nearby, or opens another. */
+  const placeNear = (replica: number, move: Move): boolean => {
+    const near = packing.open.members.filter((one) => isNear(replica, one));
+    if (insert(packing, replica, near, move)) return true;
+    const further = cells.nodes[cell[replica]]
+      .toSorted((a, b) => problem.price[a] - problem.price[b])
+      .find((one) => !packing.open.has(one) && move(replica, one));
+    if (further !== undefined) packing.setOpen(further, true);
+    return further !== undefined;
+  };
   const isPlaced = (replica: number): boolean => {
     const home = replicas.home[replica];
     if (isOpen[home] && cells.cellOf[home] === cell[replica]) return node[replica] === home;
@@ -34,11 +46,17 @@ export function* relocate(packing: Packing, { cell, cells, isOpen }: Assignment)
     for (const other of tied) seen.add(replicas.workload[other]);
     // Partners that crossed earlier may have done so in a later slot of the witness, and now join the first.
     const late = new Set(tied.filter((other) => packing.witness.slot[other] > 1 && !isCrossing(other)));
-    packing.tryTogether(tied, (move) =>
-      tied.every((other) =>
-        late.has(other) ? move(other, node[other]) : !isCrossing(other) || place(other, move),
-      ),
-    );
+    const cross = (crossing: readonly number[]): boolean =>
+      packing.tryTogether(
+        tied,
+        (move) =>
+          [...late].every((other) => move(other, node[other])) &&
+          crossing
+            .filter((other) => !place(other, move))
+            .every((other) => place(other, move) || placeNear(other, move)),
+      );
+    // A change of zone may need a slot of its own, and must not hold up a change of region.
+    if (!cross(tied.filter(isCrossing))) cross(tied.filter((other) => !isNear(other, node[other])));
     yield tied.length + packing.takeWork();
   }
   // A second pass places those that had to wait for a sibling.

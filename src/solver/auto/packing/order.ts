@@ -1,5 +1,10 @@
 import { LIMITS } from '../../../model/limits.ts';
-import type { Schedule } from '../../../model/problem.ts';
+import {
+  hasLatencyLimits,
+  type Problem,
+  type Schedule,
+  withoutLatencyLimits,
+} from '../../../model/problem.ts';
 import { rowsOf } from '../../schedule.ts';
 import { type ScheduleState, scheduleStateOf } from '../../state/schedule-state.ts';
 import type { Task } from '../../task.ts';
@@ -15,7 +20,17 @@ export interface Ordered {
 
 /** Assigns slots to the moves of a packing. Evictions go first, so that other moves cannot take the capacity they need. */
 export function* orderMoves(packing: Packing): Task<Ordered> {
-  const scheduler = new ListScheduler(packing);
+  const { problem } = packing;
+  if (problem.latencyIn !== 'end' || !hasLatencyLimits(problem)) return yield* orderUnder(problem, packing);
+  // The packing keeps the limits, so a schedule with all of its moves does too.
+  const free = yield* orderUnder(withoutLatencyLimits(problem), packing);
+  if (free.stuck.length === 0) return free;
+  const strict = yield* orderUnder(problem, packing);
+  return strict.stuck.length === 0 ? strict : { ...strict, stuck: free.stuck };
+}
+
+function* orderUnder(problem: Problem, packing: Packing): Task<Ordered> {
+  const scheduler = new ListScheduler(packing, problem);
   yield* scheduler.schedule(scheduler.evictions());
   const stuck = yield* scheduler.schedule(scheduler.moving);
   return { schedule: scheduler.draft.schedule(), stuck };
@@ -43,8 +58,8 @@ class ListScheduler {
   /** Replicas of the batches that failed in this pass. */
   readonly #refused = new Set<number>();
 
-  constructor(packing: Packing) {
-    const { problem, witness, evictions, node, replicas } = packing;
+  constructor(packing: Packing, problem = packing.problem) {
+    const { witness, evictions, node, replicas } = packing;
     const moved = [...node.keys()].filter((replica) => node[replica] !== replicas.home[replica]);
     const domainRules = [...witness.draft.problem.domainRules, ...packing.separation.rulesAtRisk(moved)];
     const slots = Math.min(problem.maxSlots, LIMITS.slots);

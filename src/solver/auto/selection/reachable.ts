@@ -1,5 +1,7 @@
 import { mayArrive, type Problem } from '../../../model/problem.ts';
+import { excessAtStart } from '../../path-latency.ts';
 import { LatencyLimits } from '../../state/latency-limits.ts';
+import { tiedGroupsOf } from './tied-groups.ts';
 
 /** Sets of locations are bits of one word. */
 const MOST_LOCATIONS = 31;
@@ -9,15 +11,12 @@ const MOST_TESTS = 5_000_000;
 /**
  * The problem with the arrivals removed that latency limits forbid in every plan. A service cannot leave the reach of a
  * partner that is pinned, or restricted to some locations, or of a group that is too large to cross in one slot. Only
- * calls with reach `all` are used.
+ * calls with reach `all` and paths are used.
  */
 export function withReachableLocations(problem: Problem): Problem {
-  if (problem.callFrom.length === 0 || problem.locations > MOST_LOCATIONS) return problem;
-  const limits = new LatencyLimits(problem);
-  const admitted = admittedLocations(problem);
-  const reach = admitted.slice();
-  if (problem.latencyIn !== 'end') holdLargeGroups(problem, limits, reach);
-  propagate(problem, limits, reach);
+  const found = reachOf(problem);
+  if (!found) return problem;
+  const { admitted, reach } = found;
   const { nodes, location } = problem;
   const rows = [problem.arrivable];
   const classes = new Map<string, number>();
@@ -35,6 +34,34 @@ export function withReachableLocations(problem: Problem): Problem {
   return { ...problem, arrivalClass, arrivable: Uint8Array.from(rows.flatMap((row) => [...row])) };
 }
 
+/** The locations in which each group can end, as bits: by its own rules, and under the latency limits too. */
+export function reachOf(given: Problem): Record<'admitted' | 'reach', Int32Array> | undefined {
+  if (given.callFrom.length + given.paths.length === 0 || given.locations > MOST_LOCATIONS) return undefined;
+  const problem = withHopsAsCalls(given);
+  const admitted = admittedLocations(problem);
+  const reach = admitted.slice();
+  if (problem.latencyIn !== 'end') holdLargeGroups(problem, reach);
+  propagate(problem, new LatencyLimits(problem), reach);
+  return { admitted, reach };
+}
+
+/** No hop of a path that meets its limit may take longer than that limit. */
+function withHopsAsCalls(problem: Problem): Problem {
+  const hops = problem.paths
+    .filter((path) => excessAtStart(problem, path) === 0)
+    .flatMap(({ workloads, limit }) =>
+      workloads.slice(1).map((to, i) => ({ from: workloads[i], to, limit })),
+    );
+  if (hops.length === 0) return problem;
+  return {
+    ...problem,
+    callFrom: Int32Array.from([...problem.callFrom, ...hops.map(({ from }) => from)]),
+    callTo: Int32Array.from([...problem.callTo, ...hops.map(({ to }) => to)]),
+    callLimit: Float64Array.from([...problem.callLimit, ...hops.map(({ limit }) => limit)]),
+    callNearest: Uint8Array.from([...problem.callNearest, ...hops.map(() => 0)]),
+  };
+}
+
 /** The locations where a replica of each group starts or may arrive. */
 function admittedLocations(problem: Problem): Int32Array {
   const { location, groupNode, groupMovable } = problem;
@@ -49,31 +76,21 @@ function admittedLocations(problem: Problem): Int32Array {
 }
 
 /**
- * Takes workloads that all start in one location, connected by calls that no other location is close enough for. When
- * one of their replicas leaves, all must leave in that slot. If the budgets forbid that, none ever does.
+ * When one replica of a tied group leaves its region, all must leave in that slot. If the budgets forbid that, none
+ * ever does.
  */
-function holdLargeGroups(problem: Problem, limits: LatencyLimits, reach: Int32Array): void {
-  const { callFrom, callTo, callNearest, groupStart, locations } = problem;
-  const startOf = (w: number): number => (limits.startsOf(w).length === 1 ? limits.startsOf(w)[0][0] : -1);
-  const isRigid = (call: number, s: number): boolean => {
-    if (callNearest[call] || startOf(callFrom[call]) !== s || startOf(callTo[call]) !== s) return false;
-    for (let g = 0; g < locations; g++)
-      if (g !== s && (limits.allows(call, s, s, g, s) || limits.allows(call, s, s, s, g))) return false;
-    return true;
-  };
+function holdLargeGroups(problem: Problem, reach: Int32Array): void {
+  const { groupStart, groupNode, location } = problem;
   const fitsOneSlot = slotTest(problem);
-  const seen = new Set<number>();
-  for (const first of callFrom) {
-    const start = startOf(first);
-    if (seen.has(first) || start < 0) continue;
-    const members = new Set([first]);
-    for (const w of members)
-      for (const call of limits.callsOf(w))
-        if (isRigid(call, start)) members.add(callFrom[call]).add(callTo[call]);
-    for (const w of members) seen.add(w);
-    if (members.size === 1 || fitsOneSlot(members)) continue;
-    for (const w of members) reach.fill(1 << start, groupStart[w], groupStart[w + 1]);
-  }
+  if (fitsOneSlot(new Set([...problem.callFrom, ...problem.callTo])) && problem.latencyIn !== 'copies')
+    return;
+  for (const { regionOf, groups } of tiedGroupsOf(problem))
+    for (const members of groups.filter((group) => !fitsOneSlot(new Set(group)))) {
+      const home = regionOf[location[groupNode[groupStart[members[0]]]]];
+      const within = regionOf.reduce((bits, region, g) => (region === home ? bits | (1 << g) : bits), 0);
+      for (const w of members)
+        for (let group = groupStart[w]; group < groupStart[w + 1]; group++) reach[group] &= within;
+    }
 }
 
 /** Tests whether all replicas of some workloads may change location in one slot. */

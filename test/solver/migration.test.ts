@@ -1,0 +1,75 @@
+/** Applications that latency limits tie together, in regions that have zones. */
+import { expect, test } from 'vitest';
+import { applyPlan } from '../../src/model/apply-plan.ts';
+import { startFrom } from '../../src/model/options/from.ts';
+import type { Options } from '../../src/model/options.ts';
+import type { Plan } from '../../src/model/plan.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { type MigrationShape, migration } from '../generate/migration.ts';
+import { planOf } from './planned.ts';
+
+const engine = createEngine(loadHighsNode);
+
+function planFor(shape: MigrationShape, more: Options = {}) {
+  const { snapshot, options } = migration({ nodes: 6, ...shape });
+  return planOf(snapshot, { ...options, workLimit: 300_000, gap: 0.02, ...more }, engine);
+}
+
+/** Today's nodes are named n0, n1 and so on, and the others after their region. */
+const regionsOf = ({ placement }: Plan) => [
+  ...new Set(
+    placement.flatMap(({ nodes }) =>
+      Object.keys(nodes).map((name) => (name[0] === 'n' ? 'r0' : name.slice(0, 2))),
+    ),
+  ),
+];
+
+test.each([{}, { paths: true }, { spread: 0.5, pools: true }])(
+  'an application that spans zones moves to the cheapest region: %o',
+  async (shape) => {
+    expect(regionsOf(await planFor(shape))).toEqual(['r2']);
+  },
+);
+
+test('budgets hold an application in its region, and the bound knows that', async () => {
+  const plan = await planFor({ budgets: 1 });
+  expect(regionsOf(plan)).toEqual(['r0']);
+  expect(Number(plan.objective.levels[0].gap)).toBeLessThan(0.15);
+});
+
+test('where limits hold only in the end, it crosses in several slots, which a later plan keeps', async () => {
+  const plan = await planFor({ budgets: 1 }, { latencyIn: 'end' });
+  expect(regionsOf(plan)).toEqual(['r2']);
+  expect(plan.slots.length).toBeGreaterThan(1);
+  const later = await planFor({ budgets: 1 }, { latencyIn: 'end', from: startFrom(plan), workLimit: 1 });
+  expect(later.cost.after).toBe(plan.cost.after);
+});
+
+const PACED: Options = { latencyIn: 'end', budgets: { nodesPerSlot: 1 } };
+
+test.each<[MigrationShape, Options]>([
+  [{}, { rebalance: true }],
+  [{ paths: true }, { rebalance: true }],
+  [{ budgets: 1 }, { rebalance: true, ...PACED }],
+])('an application that is split over regions is joined: %o, %o', async (shape, options) => {
+  const { snapshot } = migration({ nodes: 6, full: 0.4, ...shape });
+  const moves = snapshot.workloads.flatMap(({ name, replicas }) =>
+    (replicas as { name: string; node: string }[])
+      .filter(({ node }) => node < 'n3')
+      .map((pod) => ({
+        workload: `default/${name}`,
+        replica: pod.name,
+        from: pod.node,
+        to: `r2-${pod.node[1]}`,
+        mode: 'surge' as const,
+      })),
+  );
+  const plan = await planOf(
+    applyPlan(snapshot, { slots: [{ moves }] }),
+    { ...options, workLimit: 200_000 },
+    engine,
+  );
+  expect(plan.inherited.length).toBeGreaterThan(3);
+  expect(plan.network?.missed).toEqual([]);
+  expect(plan.options.keepSpread).toBe(true);
+});
