@@ -95,6 +95,7 @@ function failingScenarios(
   return checkRule('reserve', cluster, resolveOptions(cluster, { ...options, ...goal }), {
     slots: withCurrentSlots(slots, cluster),
     reserve: { nodes: [], witnesses },
+    holds: { workloads: [...(reserve?.holds ?? [])], unprotected: [] },
   }).filter(({ subject }) => !subject.startsWith('hold ') || held.has(ownerKey(subject)));
 }
 

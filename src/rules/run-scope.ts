@@ -1,7 +1,9 @@
 /** The nodes that a run of a plan empties, removes and adds, and the reserve that it keeps. */
+
 import { goalOf } from '../model/options/goals.ts';
 import { withOpenable } from '../model/options/openable.ts';
 import type { ReserveParts } from '../model/options/reserve.ts';
+import { bindingHolds, type HeldWorkload } from '../model/plan/holds.ts';
 import type { Plan } from '../model/plan.ts';
 import { ownerKey } from '../model/replicas/owners.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
@@ -23,6 +25,8 @@ export interface RunScope {
     readonly spare: readonly string[];
     /** With `holdLocations`: the owners for whose rollouts the plan keeps room in their own locations. */
     readonly held?: readonly string[];
+    /** The holds within which it keeps room for a lost node. */
+    readonly holds?: readonly HeldWorkload[];
     /** Whether it also limits the moves off `required`. A default reserve yields to those. */
     readonly isStated?: boolean;
   };
@@ -54,7 +58,12 @@ export function scopeOf(plan: Plan, snapshot: Snapshot): RunScope {
     idle: [...removable].filter((name) => !drain.has(name) && !targets.has(name)),
     open,
     ...(reserve && {
-      reserve: { parts: reserve, spare, ...(held && { held }), ...(isStated && { isStated }) },
+      reserve: {
+        parts: reserve,
+        spare,
+        ...(held && { held, holds: bindingHolds(plan) }),
+        ...(isStated && { isStated }),
+      },
     }),
   };
 }

@@ -78,11 +78,13 @@ export function claims({
 
 function networkDifferences({
   plan,
-  ...found
+  network,
+  holds,
 }: Pick<CheckContext, 'plan' | 'network' | 'holds'>): Difference[] {
-  return (['network', 'holds'] as const).flatMap((field) =>
-    plan[field] ? differences(plan[field], found[field]?.() ?? {}, [field]) : [],
-  );
+  return [
+    ...(plan.network ? differences(plan.network, network?.() ?? {}, ['network']) : []),
+    ...(plan.holds && holds ? holds(plan.holds) : []),
+  ];
 }
 
 function violation(slot: number, { pointer, message }: Difference): Violation {

@@ -1,9 +1,10 @@
 import { inForce, targetNodes } from '../options/in-force.ts';
 import type { Plan } from '../plan.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { boundTo, statedHolds, withoutEarlierHolds } from './holds/stated.ts';
 import { type IndexedSnapshot, indexSnapshot } from './indexed-snapshot.ts';
 import { replay } from './replay.ts';
-import { idleNodes, Scenarios, spareNodes } from './reserve-scenarios.ts';
+import { idleNodes, Scenarios, spareNodes, type Within } from './reserve-scenarios.ts';
 
 export interface ResilienceCount {
   /** How many workloads or nodes were tested. */
@@ -22,31 +23,46 @@ export interface Resilience {
   readonly scaleUp: ResilienceCount;
 }
 
-/** Tests the whole cluster now, and after the plan and the removal of its nodes. The plan needs no reserve. */
+/** Tests the whole cluster now, and after the plan, its holds and the removal of its nodes. The plan needs no reserve. */
 export function resilienceOf(
   snapshot: Snapshot,
-  plan: Pick<Plan, 'slots' | 'options' | 'reserve'>,
+  plan: Pick<Plan, 'slots' | 'options' | 'reserve' | 'holds'>,
 ): { before: Resilience; after: Resilience } {
   const { options } = plan;
   const indexed = indexSnapshot(inForce(snapshot, options, targetNodes(plan)));
   const percent = options.reserve?.scaleUp ?? 1;
   const spare = spareNodes(indexed, options, plan);
-  const before = new Scenarios(indexed, options, [], idleNodes(indexed, options));
-  const after = new Scenarios(indexed, options, replay(indexed, plan), spare, plan.reserve?.witnesses);
-  return { before: measure(indexed, before, percent), after: measure(indexed, after, percent) };
+  const holds = statedHolds(indexed, plan.holds?.workloads);
+  const patched = withoutEarlierHolds(indexed, (w) => holds.has(w));
+  const before = new Scenarios(withoutEarlierHolds(indexed), options, [], idleNodes(indexed, options));
+  const after = new Scenarios(patched, options, replay(indexed, plan), spare, plan.reserve?.witnesses);
+  return {
+    before: measure(indexed, before, percent),
+    after: measure(indexed, after, percent, (w) => boundTo(holds, w)),
+  };
 }
 
-function measure({ nodes, workloads }: IndexedSnapshot, scenarios: Scenarios, percent: number): Resilience {
+function measure(
+  { nodes, workloads }: IndexedSnapshot,
+  scenarios: Scenarios,
+  percent: number,
+  within?: Within,
+): Resilience {
   const { rolling, nodesInUse } = scenarios;
   const growth = scenarios.growth(percent);
   const growing = [...new Set(growth.map(({ workload }) => workload))];
-  const stuck = new Set(scenarios.pendingAfterGrowth(growth).map(({ workload }) => workload));
+  const stuck = new Set(scenarios.pendingAfterGrowth(growth, within).map(({ workload }) => workload));
   const keyOf = (workload: number) => workloads[workload].key;
   return {
-    rollouts: { total: rolling.length, failing: rolling.filter((w) => !scenarios.canSurge(w)).map(keyOf) },
+    rollouts: {
+      total: rolling.length,
+      failing: rolling.filter((w) => !scenarios.canSurge(w, within)).map(keyOf),
+    },
     nodeLoss: {
       total: nodesInUse.length,
-      failing: nodesInUse.filter((n) => scenarios.pendingAfterLoss(n).length > 0).map((n) => nodes[n].name),
+      failing: nodesInUse
+        .filter((n) => scenarios.pendingAfterLoss(n, undefined, within).length > 0)
+        .map((n) => nodes[n].name),
     },
     scaleUp: { total: growing.length, failing: growing.filter((w) => stuck.has(w)).map(keyOf) },
   };

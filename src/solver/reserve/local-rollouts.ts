@@ -1,10 +1,10 @@
-/** The scenarios of `holdLocations`. They follow the placement, since each rollout stays in its workload's locations. */
+/** The scenarios of `holdLocations`. They follow the placement, since each rollout stays in its workload's areas. */
 
 import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { Problem } from '../../model/problem.ts';
 import { memoized } from '../../model/values/memoized.ts';
 import { sum } from '../sum.ts';
-import { bySize, type Pod, podsOf, type ReservedProblem, type Scenario } from './scenarios.ts';
+import { bySize, narrowed, type Pod, podsOf, type ReservedProblem, type Scenario } from './scenarios.ts';
 
 /** Rollouts split a location's room among its nodes. So the search keeps room for a pod per node, up to this many. */
 const MOST_SHARES = 3;
@@ -28,6 +28,22 @@ export function sharesOfRoom(problem: Problem): number {
   return knownShares.get(reserve) as number;
 }
 
+const knownAreas = new WeakMap<Int32Array, ReadonlyMap<number, readonly number[]>>();
+
+/** The locations that a hold of the workload includes if it has a replica on the node. */
+function heldWith({ reserve, location }: ReservedProblem, workload: number, node: number): readonly number[] {
+  const areaOf = reserve.areas?.get(workload);
+  if (!areaOf) return [location[node]];
+  if (!knownAreas.has(areaOf)) {
+    const nodes = Map.groupBy(areaOf.keys(), (n) => areaOf[n]);
+    knownAreas.set(
+      areaOf,
+      new Map(Array.from(nodes, ([area, some]) => [area, [...new Set(some.map((n) => location[n]))]])),
+    );
+  }
+  return knownAreas.get(areaOf)?.get(areaOf[node]) ?? [];
+}
+
 const fittingToday = new WeakMap<Reserve, (workload: number) => number>();
 
 /** The new pods of a workload for which its locations have capacity before the plan. */
@@ -37,7 +53,9 @@ function roomToday(problem: ReservedProblem): (workload: number) => number {
   if (known) return known;
   const existing = Map.groupBy(new Set([...groupNode, ...reserve.idle]), (node) => location[node]);
   const count = memoized((w: number): number => {
-    const own = new Set(groupNode.subarray(groupStart[w], groupStart[w + 1]).map((node) => location[node]));
+    const own = new Set(
+      [...groupNode.subarray(groupStart[w], groupStart[w + 1])].flatMap((node) => heldWith(problem, w, node)),
+    );
     const fitting = (node: number): number =>
       demand.subarray(w * resources, (w + 1) * resources).reduce((most, amount, k) => {
         const free = Math.max(0, reserve.capacity[node * resources + k] - use[node * resources + k]);
@@ -64,7 +82,8 @@ export function localRollouts(
   const placed = templates.map((): number[] => []);
   for (const [node, pods] of residents.entries())
     for (const { workload } of pods)
-      if (!placed[workload].includes(location[node])) placed[workload].push(location[node]);
+      if (!placed[workload].includes(location[node]))
+        placed[workload].push(...heldWith(problem, workload, node));
   const inUse = Map.groupBy(
     residents.keys().filter((node) => residents[node].length > 0),
     (node) => location[node],
@@ -95,10 +114,14 @@ export function localRollouts(
   const rows = new Map<Uint8Array, Map<string, Pick<Pod, 'allowed' | 'reach'>>>();
   const confined = (pod: Pod): Pod => {
     const [own, known] = [placed[pod.workload].sort((a, b) => a - b), rows.get(pod.allowed) ?? new Map()];
-    if (!known.has(`${own}`)) {
-      const allowed = pod.allowed.map((may, node) => (own.includes(location[node]) ? may : 0));
-      rows.set(pod.allowed, known.set(`${own}`, { allowed, reach: allowed.reduce((a, b) => a + b, 0) }));
-    }
+    if (!known.has(`${own}`))
+      rows.set(
+        pod.allowed,
+        known.set(
+          `${own}`,
+          narrowed(pod.allowed, (node) => own.includes(location[node])),
+        ),
+      );
     return { ...pod, ...known.get(`${own}`) };
   };
   return [...listed, ...ruled].map(({ pod, pods }) => ({

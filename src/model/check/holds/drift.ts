@@ -1,21 +1,23 @@
 /** Where the scheduler may put a workload's pods at its next rollout, once a plan is applied and its nodes are removed. */
+
 import { isComplianceLabel } from '../../scheduling/compliance.ts';
-import { type HoldStrength, holdIn } from '../../scheduling/holds.ts';
+import { holdIn } from '../../scheduling/holds.ts';
 import { FULL_WEIGHT, matchesAnyTerm, untolerated } from '../../scheduling/node-selection.ts';
 import { memoized } from '../../values/memoized.ts';
 import { byLocation } from '../communication.ts';
-import type { Placed } from '../facts.ts';
+import type { Placed, WorkloadFacts } from '../facts.ts';
 import type { IndexedSnapshot } from '../indexed-snapshot.ts';
 import { choosesNode } from '../node-affinity.ts';
-import type { Counts } from '../routing.ts';
+import { type Counts, totalOf } from '../routing.ts';
 import { reachesVolumes } from '../volume-node-affinity.ts';
+import type { Locations } from './areas.ts';
 import type { Rollout } from './releases.ts';
 
 export class Drift {
   readonly indexed: IndexedSnapshot;
   readonly #placed: readonly Placed[];
   readonly #nodes: readonly number[];
-  readonly #renewsHolds: (workload: number) => boolean;
+  readonly #followed: (workload: number) => WorkloadFacts;
   /** Many workloads have the same rules, so they share their nodes and locations. */
   readonly #selected = new Map<string, readonly number[]>();
   readonly #locationsOf = memoized(
@@ -27,19 +29,20 @@ export class Drift {
   );
 
   /**
+   * @param indexed without the holds that do not bind the scheduler
    * @param nodes those that take pods after the plan
-   * @param renewsHolds whether an earlier hold of the workload is ignored, because the plan replaces it
+   * @param followed a workload's rules with its preferred hold, unless the plan replaces that
    */
   constructor(
     indexed: IndexedSnapshot,
     placed: readonly Placed[],
     nodes: readonly number[],
-    renewsHolds: (workload: number) => boolean,
+    followed: (workload: number) => WorkloadFacts,
   ) {
     this.indexed = indexed;
     this.#placed = placed;
     this.#nodes = nodes;
-    this.#renewsHolds = renewsHolds;
+    this.#followed = followed;
   }
 
   /** Replicas by location. */
@@ -48,36 +51,74 @@ export class Drift {
   );
 
   /** The nodes by location that the workload's required rules allow. It is `planned` itself if they allow no other location. */
-  readonly possible = memoized(
-    (workload: number): Counts => this.#beyondPlan(workload, this.#allowed(workload, 'preferred')),
-  );
-
-  /** The same if the scheduler also follows a node affinity of full weight, as it does while there is room. */
-  readonly likely = memoized((workload: number): Counts => {
-    const { nodes, workloads } = this.indexed;
-    const terms = workloads[workload].preferredNodes.flatMap(({ weight, preference }) =>
-      weight >= FULL_WEIGHT ? preference : [],
-    );
-    const allowed = this.#allowed(workload);
-    const preferred = terms.length > 0 ? allowed.filter((node) => matchesAnyTerm(terms, nodes[node])) : [];
-    return this.#beyondPlan(workload, preferred.length > 0 ? preferred : allowed);
-  });
-
-  /** @param isHeld whether new pods stay in the planned locations while those have room */
-  rolloutOf(workload: number, isHeld: boolean): Rollout {
-    const others = this.#allowed(workload, 'preferred');
-    const locations = (isHeld ? this.planned : this.likely)(workload);
-    return { workload, nodes: this.#within(others)([...locations.keys()].sort().join()), others };
+  possible(workload: number, held?: Locations): Counts {
+    const [planned, allowed] = [
+      this.planned(workload),
+      this.#locationsOf(this.#within(this.#allowed(workload), held)),
+    ];
+    return allowed.keys().every((location) => planned.has(location)) ? planned : allowed;
   }
 
-  readonly #within = memoized((nodes: readonly number[]) =>
+  readonly unheld = memoized((workload: number): Counts => this.possible(workload));
+
+  /** The likely shares of the locations after a rollout. It is `planned` itself if they stay as they are. */
+  expected(workload: number, held?: Locations): Counts {
+    const { workloads, pods, network } = this.indexed;
+    const [planned, nodes] = [this.planned(workload), this.#locationsOf(this.#likely(workload, held))];
+    const keepsSplit = (): boolean =>
+      nodes.size === 0 ||
+      workloads[workload].hasOwnVolumes ||
+      pods.spread[workload].some(({ map }) => new Set(map.of).size <= network.locations + 1) ||
+      Math.max(...planned.values()) - Math.min(...planned.values()) <= 1;
+    if (nodes.keys().every((location) => planned.has(location)) && keepsSplit()) return planned;
+    return totalOf(planned) > 1 ? this.#spread(nodes) : nodes;
+  }
+
+  /**
+   * The default topology spread scores a node by the replicas on it and in its zone, each weighted by the logarithm of
+   * the number of such domains plus 2. With these shares, all nodes score the same.
+   */
+  readonly #spread = memoized((nodes: Counts): Counts => {
+    const [host, zone] = [totalOf(nodes), nodes.size].map((domains) =>
+      Math.round(100 * Math.log(domains + 2)),
+    );
+    return new Map(nodes.entries().map(([location, count]) => [location, 1 / (host / count + zone)]));
+  });
+
+  /** @param held where new pods stay while those locations have room */
+  rolloutOf(workload: number, held?: Locations): Rollout {
+    return {
+      workload,
+      nodes: this.#schedulable(this.#likely(workload, held)),
+      others: this.#allowed(workload),
+    };
+  }
+
+  /** While there is room, the scheduler follows a hold of either kind, and any node affinity of full weight. */
+  #likely(workload: number, held?: Locations): readonly number[] {
+    const { nodes, workloads } = this.indexed;
+    const terms = workloads[workload].preferredNodes.flatMap(({ weight, preference }) =>
+      weight >= FULL_WEIGHT && !(held && holdIn([preference])) ? preference : [],
+    );
+    const allowed = this.#within(this.#allowed(workload, this.#followed(workload)), held);
+    const preferred = terms.length > 0 ? allowed.filter((node) => matchesAnyTerm(terms, nodes[node])) : [];
+    if (preferred.length === 0) return allowed;
+    return this.#within(allowed, new Set(this.#locationsOf(preferred).keys()));
+  }
+
+  #within(nodes: readonly number[], held?: Locations): readonly number[] {
+    return held ? this.#inLocations(nodes)([...held].sort().join()) : nodes;
+  }
+
+  readonly #inLocations = memoized((nodes: readonly number[]) =>
     memoized((locations: string) => {
-      const { network, nodes: facts } = this.indexed;
       const wanted = new Set(locations.split(',').map(Number));
-      return nodes.filter(
-        (node) => wanted.has(network.of[node]) && facts[node].ready && !facts[node].unschedulable,
-      );
+      return nodes.filter((node) => wanted.has(this.indexed.network.of[node]));
     }),
+  );
+
+  readonly #schedulable = memoized((nodes: readonly number[]) =>
+    nodes.filter((node) => this.indexed.nodes[node].ready && !this.indexed.nodes[node].unschedulable),
   );
 
   /** Whether each of the workload's locations keeps a replica through a rollout within these locations. */
@@ -106,25 +147,16 @@ export class Drift {
     const { nodes, workloads } = this.indexed;
     return workloads[workload].nodeSelector.some(
       ([key]) =>
-        isComplianceLabel(key) &&
-        this.#allowed(workload, 'preferred').some((node) => !nodes[node].labels.has(key)),
+        isComplianceLabel(key) && this.#allowed(workload).some((node) => !nodes[node].labels.has(key)),
     );
   }
 
-  #beyondPlan(workload: number, nodes: readonly number[]): Counts {
-    const [planned, allowed] = [this.planned(workload), this.#locationsOf(nodes)];
-    return allowed.keys().every((location) => planned.has(location)) ? planned : allowed;
-  }
-
-  /** @param ignored the kind of hold that does not count */
-  #allowed(workload: number, ignored?: HoldStrength): readonly number[] {
-    const { nodes, workloads, pods } = this.indexed;
-    const facts = workloads[workload];
+  #allowed(workload: number, facts = this.indexed.workloads[workload]): readonly number[] {
+    const { nodes, pods } = this.indexed;
     if (!facts.rescheduled) return [];
-    const hold = holdIn(facts.nodeTerms);
     const rules = {
       nodeSelector: facts.nodeSelector.filter(([key]) => !isComplianceLabel(key)),
-      nodeTerms: hold && (hold === ignored || this.#renewsHolds(workload)) ? undefined : facts.nodeTerms,
+      nodeTerms: facts.nodeTerms,
     };
     const volumes = facts.hasOwnVolumes
       ? Array.from(this.indexed.replicas(workload).values(), (each) => each.volumes)

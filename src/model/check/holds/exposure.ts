@@ -8,8 +8,8 @@ import { meanOf } from '../network-effects.ts';
 import type { Placement } from '../placements.ts';
 import type { Counts } from '../routing.ts';
 import { worstChains } from '../worst-chain.ts';
+import { NEAR_MICROSECONDS } from './areas.ts';
 import type { Drift } from './drift.ts';
-import { NEAR_MICROSECONDS } from './local-room.ts';
 
 /** A rise of the traffic charges is notable from this share of the bill. */
 const NOTABLE_SHARE = 0.05;
@@ -82,10 +82,11 @@ export interface ExposedCosts {
 }
 
 /**
- * Assumes that new pods spread evenly over the nodes that they may use.
+ * @param expected the shares of each workload's locations after its rollout
  * @param bill the plan's whole bill, in 10⁻¹² of the currency per hour
  */
-export function exposedCosts(drift: Drift, within: Placement, bill: bigint): ExposedCosts {
+export function exposedCosts(drift: Drift, expected: Placement, bill: bigint): ExposedCosts {
+  const within = memoized(expected);
   const { network, allCalls = [], traffic, bill: prices } = drift.indexed;
   const isLoose = (workload: number): boolean => within(workload) !== drift.planned(workload);
   const calls =
@@ -108,7 +109,9 @@ export function exposedCosts(drift: Drift, within: Placement, bill: bigint): Exp
     const rises = calls.map((call) => {
       // A callee that is not in every location that it may use has no replica near some callers.
       const later =
-        isLoose(call.to) && call.route !== 'node-local'
+        within(call.to)
+          .keys()
+          .some((location) => !drift.planned(call.to).has(location)) && call.route !== 'node-local'
           ? { ...call, nearest: false, route: undefined }
           : call;
       const [means, kind] = [known(within(call.from))(within(call.to)), `${later.nearest} ${later.route}`];

@@ -1,4 +1,4 @@
-/** Part of rule reserve, with `holdLocations`: room for a workload's rollout in the locations of its own replicas. */
+/** Part of rule reserve, with `holdLocations`: room for a workload's rollout within its hold. */
 
 import type { HeldWorkload } from '../../plan/holds.ts';
 import { isComplianceLabel } from '../../scheduling/compliance.ts';
@@ -11,10 +11,8 @@ import type { Replay } from '../replay.ts';
 import { type ReserveOptions, Scenarios } from '../reserve-scenarios.ts';
 import { SimulatedScheduler } from '../simulated-scheduler.ts';
 import { reachesVolumes } from '../volume-node-affinity.ts';
+import { type Locations, NEAR_MICROSECONDS } from './areas.ts';
 import { Releases, type Rollout } from './releases.ts';
-
-/** Up to this round trip, locations are near each other, as the zones of one region are. */
-export const NEAR_MICROSECONDS = 2000;
 
 /** Whether a patch may hold the workload: a controller replaces its pods, and none is pinned or must restart to move. */
 export function isHoldable(indexed: IndexedSnapshot, workload: number): boolean {
@@ -105,27 +103,35 @@ export class LocalRoom {
     return new Releases(this.#indexed, this.#scheduler, rollouts).crowdedOut();
   }
 
+  /** Where the workload's replicas end. */
+  locationsOf(workload: number): Locations {
+    return new Set(this.#scheduler.placed[workload].map(({ node }) => this.#indexed.network.of[node]));
+  }
+
   /** Right after the plan. */
-  readonly of = memoized((workload: number): HeldWorkload['room'] => {
-    const { network, workloads } = this.#indexed;
-    const locations = new Set(this.#scheduler.placed[workload].map(({ node }) => network.of[node]));
+  of(workload: number, locations: Locations): HeldWorkload['room'] {
+    const { workloads } = this.#indexed;
+    const own = this.locationsOf(workload);
     // Such a spread counts domains that a required hold would close.
     const isWide = this.#indexed.pods.spread[workload].some(
       ({ constraint }) =>
-        (constraint.minDomains ?? 1) > locations.size || constraint.nodeAffinityPolicy === 'Ignore',
+        (constraint.minDomains ?? 1) > own.size || constraint.nodeAffinityPolicy === 'Ignore',
     );
     if (this.growing(workload).some((location) => locations.has(location)))
       return isWide ? 'tight' : 'autoscaled';
     const lasting = isWide ? 'tight' : 'lasting';
     const nodes = Array.from(locations, (location) => this.nodesFor(workload, location));
     if (!this.surges(workload))
-      return workloads[workload].rolloutPods === 0 && nodes.every(({ length }) => length > 0)
+      return workloads[workload].rolloutPods === 0 &&
+        own.values().every((location) => this.nodesFor(workload, location).length > 0)
         ? lasting
         : 'none';
     const pods = this.#scenarios.surgePods(workload);
     if (this.#scheduler.place(pods, () => nodes.flat()).some(({ node }) => node === undefined)) return 'none';
-    return nodes.some((some) => this.#survivesSplit(workload, pods.length, some)) ? lasting : 'tight';
-  });
+    return [...nodes, nodes.flat()].some((some) => this.#survivesSplit(workload, pods.length, some))
+      ? lasting
+      : 'tight';
+  }
 
   /** Rollouts spread the free capacity over the nodes. The pods still fit if each resource suffices however it is split. */
   #survivesSplit(workload: number, pods: number, nodes: readonly number[]): boolean {

@@ -1,0 +1,113 @@
+/** The cluster after a plan and the removal of its nodes, and what rollouts can do to it under some holds. */
+import { holdIn } from '../../scheduling/holds.ts';
+import { once } from '../../values/memoized.ts';
+import type { CheckContext } from '../context.ts';
+import type { IndexedSnapshot } from '../indexed-snapshot.ts';
+import { placedInTheEnd } from '../outcome.ts';
+import type { Placement } from '../placements.ts';
+import { knownDemand } from '../reserve-demand.ts';
+import { Scenarios, spareNodes } from '../reserve-scenarios.ts';
+import type { Started } from '../started-calls.ts';
+import { Areas, type Locations } from './areas.ts';
+import { Drift } from './drift.ts';
+import { type ExposedCosts, type ExposedLimit, exposedCosts, exposedLimits } from './exposure.ts';
+import { isHoldable, LocalRoom } from './local-room.ts';
+import { boundTo, type Holds, withoutEarlierHolds } from './stated.ts';
+
+export interface Exposure {
+  readonly limits: readonly ExposedLimit[];
+  readonly costs: ExposedCosts;
+  /** The workloads that may leave the locations of a compliance rule. */
+  readonly compliance: readonly number[];
+}
+
+type Context = Pick<CheckContext, 'deployment' | 'options' | 'plan' | 'replay'>;
+
+export class AfterPlan {
+  readonly indexed: IndexedSnapshot;
+  readonly drift: Drift;
+  readonly areas: Areas;
+  /** Whether a patch may hold the workload. */
+  readonly mayHold: (workload: number) => boolean;
+  readonly room: () => LocalRoom;
+  readonly #scenarios: () => Scenarios;
+  readonly #context: Context;
+  readonly #bill: bigint;
+
+  /** @param bill the plan's whole bill, in 10⁻¹² of the currency per hour */
+  constructor(context: Context, started: Started | undefined, bill: bigint) {
+    const { options, plan } = context;
+    const { deployment: indexed, replay } = started ?? context;
+    const { nodes, workloads } = indexed;
+    const placed = placedInTheEnd(indexed, replay);
+    const spare = spareNodes(context.deployment, options, plan);
+    const staying = new Set([
+      ...spare,
+      ...(options.keep?.nodes ?? []),
+      ...(plan.room?.nodes ?? []).map(({ node }) => node),
+    ]);
+    for (const own of placed) for (const { node } of own) staying.add(nodes[node].name);
+    // A node that is cordoned or drained today may take pods again later, and an autoscaler may replace a removed one.
+    const usable = nodes.flatMap(({ name, isAutoscaled }, n) =>
+      staying.has(name) || (options.holdLocations && isAutoscaled) ? n : [],
+    );
+    const excluded = new Set(options.exclude.workloads);
+    this.mayHold = (w) =>
+      placed[w].length > 0 && !excluded.has(workloads[w].key) && isHoldable(context.deployment, w);
+    const isRenewed = (w: number): boolean => options.holdLocations === true && this.mayHold(w);
+    const released = withoutEarlierHolds(indexed, isRenewed);
+    this.indexed = indexed;
+    this.drift = new Drift(released, placed, usable, (w) => (isRenewed(w) ? released : indexed).workloads[w]);
+    this.areas = new Areas(indexed);
+    this.room = once(() => new LocalRoom(released, options, replay, spare));
+    this.#scenarios = once(() => new Scenarios(released, options, replay, spare, plan.reserve?.witnesses));
+    this.#context = context;
+    this.#bill = bill;
+  }
+
+  /** The areas in which the plan leaves the workload's replicas. */
+  areasOf(workload: number): Locations {
+    return this.areas.around(workload, this.drift.planned(workload).keys());
+  }
+
+  exposure(holds: Holds): Exposure {
+    const { drift } = this;
+    const bound = new Map(holds.keys().map((w) => [w, drift.possible(w, boundTo(holds, w))]));
+    const within: Placement = (w) => bound.get(w) ?? drift.unheld(w);
+    const leavesAreas = (w: number): boolean => !this.areasOf(w).isSupersetOf(within(w));
+    return {
+      // An end that stays in its areas is not to blame while another end can leave.
+      limits: exposedLimits(drift, within).map(({ workloads, loose }) => ({
+        workloads,
+        loose: loose.some(leavesAreas) ? loose.filter(leavesAreas) : loose,
+      })),
+      costs: exposedCosts(drift, (w) => drift.expected(w, holds.get(w)?.locations), this.#bill),
+      compliance: [...this.indexed.workloads.keys()].filter(
+        (w) => !boundTo(holds, w) && drift.mayBreakCompliance(w),
+      ),
+    };
+  }
+
+  /** The workloads on each node whose loss the reserve covers, but which leaves a pod Pending under these bounds. */
+  stranded(within: (workload: number) => Locations | undefined): Set<number> {
+    const { deployment, options } = this.#context;
+    if (!options.reserve?.nodeLoss) return new Set();
+    const { losable, exempt } = knownDemand(deployment, options);
+    const after = this.#scenarios();
+    // The reserve takes a preferred hold for binding, but such pods do find a node today.
+    const strandedToday = (node: number): Set<number> =>
+      new Set(
+        exempt
+          .get(node)
+          ?.values()
+          .filter((w) => holdIn(deployment.workloads[w].nodeTerms) !== 'preferred'),
+      );
+    return new Set(
+      after.nodesInUse
+        .filter(
+          (node) => losable[node] && after.pendingAfterLoss(node, strandedToday(node), within).length > 0,
+        )
+        .flatMap((node) => after.workloadsOn(node)),
+    );
+  }
+}
