@@ -21,16 +21,21 @@ const Payload = z.object({
     .min(1),
 });
 
+/** Grafana fires these, with a rule's other labels, when it cannot evaluate the rule. They say nothing about cost. */
+const FAILED_QUERIES = ['DatasourceError', 'DatasourceNoData'];
+
 export const alertmanager: Source = {
   needs: [],
   read(payload) {
     const { alerts } = readAs(Payload, payload);
-    const firing = alerts.filter(({ status }) => status === 'firing');
-    const told = firing.length > 0 ? firing : alerts;
+    const evaluated = alerts.filter(({ labels }) => !FAILED_QUERIES.includes(labels['alertname']));
+    const relevant = evaluated.length > 0 ? evaluated : alerts;
+    const firing = relevant.filter(({ status }) => status === 'firing');
+    const told = firing.length > 0 ? firing : relevant;
     const [{ labels, annotations, startsAt }] = told;
     const summary = summaryOf(annotations?.['summary'], annotations?.['description'], labels['alertname']);
     return {
-      state: firing.length > 0 ? 'firing' : 'resolved',
+      state: firing.length === 0 ? 'resolved' : evaluated.length > 0 ? 'firing' : 'below-threshold',
       // The group key is left out, so that an alert that arrives by two routes counts once.
       identities: told.map((alert) => `${alert.fingerprint} ${alert.startsAt}`),
       summary: told.length > 1 ? `${summary} (and ${told.length - 1} more)` : summary,

@@ -1,9 +1,16 @@
-import { percentOf, summaryOf, timeOf } from './alert.ts';
+import { type Alert, percentOf, summaryOf, timeOf } from './alert.ts';
 import { checkSignature, onHostOf, SnsMessage } from './sns.ts';
 import { readAs, type Source, Untrusted } from './source.ts';
 
 /** Matches the lines of an AWS Budgets message, such as `Budgeted Amount: $0.20`. */
 const LINE = /^(Budget Name|Budgeted Amount|ACTUAL Amount|FORECASTED Amount): (.*)$/gm;
+
+/** A CloudWatch alarm may also report that it has ended, or that its metric has no data. */
+function stateOf(message: string): Alert['state'] {
+  const [, state] = /"NewStateValue"\s*:\s*"(OK|INSUFFICIENT_DATA)"/.exec(message) ?? [];
+  if (state === undefined) return 'firing';
+  return state === 'OK' ? 'resolved' : 'below-threshold';
+}
 
 export const awsBudgets: Source = {
   needs: ['topic'],
@@ -27,7 +34,7 @@ export const awsBudgets: Source = {
     const budget = lines.get('Budgeted Amount');
     const name = lines.get('Budget Name');
     return {
-      state: 'firing',
+      state: stateOf(Message),
       identities: [MessageId],
       summary: summaryOf(name && `Budget ${name}: ${spent ?? '?'} of ${budget ?? '?'}`, Subject, Message),
       at: timeOf(Timestamp),

@@ -25,6 +25,9 @@ const Budget = z.object({
   currencyCode: z.string().nullish(),
 });
 
+/** A cost anomaly, which Google publishes in the same way. It has no budget. */
+const Anomaly = z.object({ anomalyName: z.string().min(1), resourceDisplayName: z.string().nullish() });
+
 const EXAMPLE = {
   budgetDisplayName: 'shop',
   alertThresholdExceeded: 1,
@@ -40,7 +43,17 @@ export const gcpBudgets: Source = {
   authenticate: ({ authorization }, expected, outside) => checkGoogleToken(authorization, expected, outside),
   read(payload) {
     const { attributes, data, publishTime } = readAs(Push, payload).message;
-    const budget = readAs(Budget, parseData(data));
+    const notification = parseData(data);
+    const anomaly = Anomaly.safeParse(notification).data;
+    if (anomaly)
+      return {
+        state: 'firing',
+        identities: [anomaly.anomalyName],
+        summary: summaryOf(`Cost anomaly: ${anomaly.resourceDisplayName ?? anomaly.anomalyName}`),
+        at: timeOf(publishTime),
+        percentOfBudget: null,
+      };
+    const budget = readAs(Budget, notification);
     const { alertThresholdExceeded: spent, forecastThresholdExceeded: forecast } = budget;
     // The two thresholds are independent, so each is an incident of its own.
     const exceeded = Object.entries({ spent, forecast }).filter(([, share]) => typeof share === 'number');

@@ -208,3 +208,36 @@ test.each([
 ])('%s of %s is %s percent', (spent, budget, percent) => {
   expect(percentOf(spent, budget)).toBe(percent);
 });
+
+test.each(['DatasourceError', 'DatasourceNoData'])("Grafana's %s is no cost alert", (alertname) => {
+  const { read, example } = SOURCES.alertmanager;
+  const [real] = (example as { alerts: Fields[] }).alerts;
+  const failed = { ...real, labels: { alertname, rulename: 'NodeCostHigh' }, fingerprint: 'failed' };
+  const of = (...alerts: Fields[]) => read(changed(example, { alerts }));
+  expect(of(failed).state).toBe('below-threshold');
+  // As an incident of its own, it would make a repeated alert look new.
+  expect(of(failed, real)).toEqual(of(real));
+  expect(of(failed, { ...real, status: 'resolved' }).state).toBe('resolved');
+});
+
+test("Google's cost anomaly fires, whatever the endpoint's threshold", () => {
+  const { read, example } = SOURCES['gcp-budgets'];
+  const anomalyName = 'billingAccounts/1/anomalies/2';
+  const data = btoa(JSON.stringify({ anomalyName, resourceDisplayName: 'shop', deviationPercentage: 40 }));
+  expect(read(changed(example, { 'message.data': data }))).toMatchObject({
+    state: 'firing',
+    identities: [anomalyName],
+    summary: 'Cost anomaly: shop',
+    percentOfBudget: null,
+  });
+});
+
+test.each([
+  [{ anomalyId: 'a1' }, 'firing'],
+  [{ NewStateValue: 'ALARM', OldStateValue: 'OK' }, 'firing'],
+  [{ NewStateValue: 'OK' }, 'resolved'],
+  [{ NewStateValue: 'INSUFFICIENT_DATA' }, 'below-threshold'],
+])('the SNS message %j is %s', (message, state) => {
+  const { read, example } = SOURCES['aws-budgets'];
+  expect(read(changed(example, { Message: JSON.stringify(message) })).state).toBe(state);
+});
