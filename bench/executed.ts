@@ -18,7 +18,7 @@ import { seriesOf } from './paper/series.ts';
  * The paper's schemes carried out on a real control plane: `npm run bench:executed`. Each configuration of `bench:paper` is brought to life, and
  * changed by `kubectl restow apply` (optimal, heuristic) or by rollouts that kube-scheduler places (RC, RU).
  *
- *   node bench/executed.ts [--seeds 10] [--series NAME | --commit HASH] [--groups 32x10:2,32x10:5] [--runs FILE] [--write] [--json]
+ *   node bench/executed.ts [--seeds 10] [--series NAME | --commit HASH] [--groups 32x10:2,32x10:5] [--schemes RC,RU] [--runs FILE] [--write] [--json]
  *
  * --groups: sizes and numbers of locations. --runs: what has been measured is added there, line by line, and not measured again.
  * --write: the table into bench/paper/results.md, and the plots into bench/results/paper.
@@ -28,6 +28,7 @@ const { values } = readFlags(process.argv.slice(2), {
   series: { type: 'string' },
   commit: { type: 'string', default: 'HEAD' },
   groups: { type: 'string', default: '32x10:2,32x10:5' },
+  schemes: { type: 'string', default: 'optimal,heuristic,RC,RU' },
   runs: { type: 'string' },
   write: { type: 'boolean', default: false },
   json: { type: 'boolean', default: false },
@@ -45,12 +46,14 @@ const commit = seriesOf(values);
 const wanted = values.groups.split(',');
 const jobs = Array.from({ length: Number(values.seeds) }, (_, i) => i).flatMap((i) =>
   GROUPS.filter(([size, locations]) => wanted.includes(`${size}:${locations}`)).flatMap(([size, locations]) =>
-    SCHEMES[size].map((scheme) => ({
-      size,
-      locations,
-      scheme,
-      seed: seedsOf(commit, size, locations, i + 1)[i],
-    })),
+    SCHEMES[size]
+      .filter((scheme) => values.schemes.split(',').includes(scheme))
+      .map((scheme) => ({
+        size,
+        locations,
+        scheme,
+        seed: seedsOf(commit, size, locations, i + 1)[i],
+      })),
   ),
 );
 const rows: Row[] = values.runs && existsSync(values.runs) ? linesOf(values.runs) : [];

@@ -58,16 +58,12 @@ export async function restart(
   );
 }
 
-/** The microservices that RU restarts: those in the location of the most expensive node in use. */
-export function inDearestLocation({ nodes, workloads }: Snapshot): string[] {
+/** The microservices that RU restarts: those outside the cheapest node's location, or all if there is no other. */
+export function inDearerLocations({ nodes, workloads }: Snapshot): string[] {
   const hosts = (workload: Snapshot['workloads'][number]) => Object.keys(workload.replicas);
-  const used = new Set(workloads.flatMap(hosts));
-  const [dearest] = nodes
-    .filter(({ name }) => used.has(name))
-    .sort((a, b) => Number(b.pricePerHour) - Number(a.pricePerHour));
-  const there = new Set(
-    nodes.filter(({ location }) => location === dearest.location).map(({ name }) => name),
-  );
+  const [cheapest] = nodes.toSorted((a, b) => Number(a.pricePerHour) - Number(b.pricePerHour));
+  const dearer = nodes.filter(({ location }) => location !== cheapest.location);
+  const there = new Set((dearer.length > 0 ? dearer : nodes).map(({ name }) => name));
   return workloads
     .filter((workload) => hosts(workload).some((node) => there.has(node)))
     .map(({ name }) => name);

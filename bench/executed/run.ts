@@ -10,7 +10,7 @@ import { bringToLife, until } from '../../test/cluster/scene.ts';
 import { FAULT } from '../../test/cluster/stages.ts';
 import type { Cluster } from '../../test/cluster/start.ts';
 import type { Scheme } from '../paper/measure.ts';
-import { applyPlan, inDearestLocation, restart } from './carry-out.ts';
+import { applyPlan, inDearerLocations, restart } from './carry-out.ts';
 import { withPreferences } from './scheduler.ts';
 
 /** The seconds that a pod takes to become Ready after binding, and to terminate. */
@@ -66,7 +66,7 @@ export async function execute(
       snapshot.workloads.map(({ name }) => name),
       'Recreate',
     );
-  else if (scheme === 'RU') await restart(cluster, inDearestLocation(snapshot), 'RollingUpdate');
+  else if (scheme === 'RU') await restart(cluster, inDearerLocations(snapshot), 'RollingUpdate');
   else await applyPlan(cluster, snapshot, start.items, scheme, alpha);
   let pods: Pod[] = [];
   await until('all pods are Ready', async () => {

@@ -37,7 +37,7 @@ export interface Measured {
   reductionPercent: number;
   moves: number;
   /**
-   * Microservices that are restarted: those that move, in RC all, in RU all of the dearest location, where a new copy may
+   * Microservices that are restarted: those that move, in RC all, in RU all outside the cheapest location, where a new copy may
    * land on its old node.
    */
   restarts: number;

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { resolveOptions } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
+import { replicasToRoll } from '../../src/solver/baselines/rolling-update.ts';
 import { Scheduler } from '../../src/solver/baselines/scheduler.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
@@ -59,7 +60,24 @@ test('RC returns an infeasible plan with its violations listed', async () => {
   expect(rules).toEqual(['latency default/w -> default/v', 'surge default/w w-0']);
 });
 
-test('RU rolls the most expensive location, and a pod that does not fit waits one slot', async () => {
+test.each([
+  ['xyz', 'ac'],
+  ['xyy', 'a'],
+  ['xxx', 'abc'],
+])('with nodes in %s, RU rolls those named %s', (locations, rolled) => {
+  const snapshot: Snapshot = {
+    nodes: [2, 1, 3].map((price, i) => node('abc'[i], price, locations[i])),
+    workloads: [{ name: 'w', requests: { cpu: 1 }, replicas: { a: 1, b: 1, c: 1 } }],
+  };
+  const problem = toProblem(snapshot, resolveOptions(snapshot, {}));
+  expect(
+    replicasToRoll(problem)
+      .map((group) => 'abc'[problem.groupNode[group]])
+      .join(''),
+  ).toBe(rolled);
+});
+
+test('in RU, a pod that does not fit waits one slot', async () => {
   const crowded: Snapshot = {
     nodes: [node('a1', 1, 'a', 3), node('b1', 4, 'b', 5), node('b2', 4, 'b', 4)],
     workloads: [

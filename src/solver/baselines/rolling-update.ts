@@ -4,13 +4,13 @@ import { baseline } from './baseline.ts';
 import { Scheduler } from './scheduler.ts';
 
 /**
- * The paper's baseline RU: a rolling update of the replicas in the most expensive location in use. New copies are
+ * The paper's baseline RU: a rolling update of the replicas outside the cheapest location. New copies are
  * placed while the old ones still run. A replica that fits nowhere waits for the next slot, when the old copies of
  * this one are gone.
  */
 export const rollingUpdate = baseline(
   'rolling-update',
-  'Baseline RU of the paper: a rolling update of the replicas in the most expensive location, placed by kube-scheduler. May violate rules.',
+  'Baseline RU of the paper: a rolling update of the replicas in all but the cheapest location, placed by kube-scheduler. May violate rules.',
   undefined,
   rollingUpdateSchedule,
 );
@@ -39,15 +39,19 @@ export function rollingUpdateSchedule(problem: Problem): Schedule {
   return toSchedule(rows);
 }
 
-/** The group of each movable replica in the location of the most expensive node in use, one entry per replica. */
+/**
+ * The group of each movable replica outside the cheapest node's location, one entry per replica. The paper rolls "the
+ * most expensive" regions without saying how many. An only location is rolled too.
+ */
 export function replicasToRoll(problem: Problem): number[] {
-  const { groups, groupNode, groupCount, groupMovable, location, price } = problem;
-  let costliest = -1;
-  for (let g = 0; g < groups; g++)
-    if (costliest < 0 || price[groupNode[g]] > price[costliest]) costliest = groupNode[g];
+  const { groups, groupNode, groupCount, groupMovable, location, bill: price } = problem;
+  // A node of unknown price has 0 here, which does not make its location the cheapest.
+  const rank = (node: number): number => (problem.priced[node] ? price[node] : Infinity);
+  const cheapest = price.reduce((best, _, node) => (rank(node) < rank(best) ? node : best), 0);
+  const spared = new Set(location).size > 1 ? location[cheapest] : undefined;
   const list: number[] = [];
   for (let g = 0; g < groups; g++) {
-    if (!groupMovable[g] || location[groupNode[g]] !== location[costliest]) continue;
+    if (!groupMovable[g] || location[groupNode[g]] === spared) continue;
     for (let replica = 0; replica < groupCount[g]; replica++) list.push(g);
   }
   return list;
