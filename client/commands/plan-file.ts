@@ -9,6 +9,9 @@ import { readText } from '../input/files.ts';
 import { Failure } from '../terminal/failure.ts';
 import { UsageError } from '../terminal/flags.ts';
 
+/** The states of a deployment's plan, and of a job, before there is a result. */
+const UNSOLVED: readonly unknown[] = ['planning', 'queued', 'running'];
+
 /** The file that a command is given. @throws UsageError */
 export function onePlan([file, ...more]: readonly string[]): string {
   if (file === undefined || more.length > 0) throw new UsageError('expected exactly one PLAN');
@@ -17,7 +20,19 @@ export function onePlan([file, ...more]: readonly string[]): string {
 
 /** Reads an applicable plan from a file, or from standard input for `-`. @throws Failure */
 export function planFrom(file: string): Plan {
-  const plan = wholePlan(planDocument(file), file);
+  return feasiblePlan(documentIn(file), file);
+}
+
+/** `planFrom`, unless the file is a deployment's plan that was rejected. @throws Failure */
+export function planToApply(file: string): Plan {
+  const document = documentIn(file);
+  if (document['state'] !== 'rejected') return feasiblePlan(document, file);
+  const reason = typeof document['reason'] === 'string' ? ` (${JSON.stringify(document['reason'])})` : '';
+  throw new Failure(`the plan in ${file} was rejected${reason}. Request a new plan`);
+}
+
+function feasiblePlan(document: JsonRecord, file: string): Plan {
+  const plan = wholePlan(planIn(document, file), file);
   if (plan.violations?.length) throw new Failure('the plan is infeasible: it lists rule violations');
   return plan;
 }
@@ -36,13 +51,20 @@ function noPlan(file: string, cause = ''): Failure {
 
 /** The plan in a file, which may also be a job or an explanation. Only its outline is checked. @throws Failure */
 export function planDocument(file: string): JsonRecord & { slots: unknown[] } {
-  let document: unknown;
+  return planIn(documentIn(file), file);
+}
+
+function documentIn(file: string): JsonRecord {
   try {
-    document = parseDocument(readText(file));
+    return recordAt(parseDocument(readText(file)));
   } catch (error) {
     throw error instanceof ReadError ? noPlan(file, ` (${error.message})`) : error;
   }
-  const plan = 'slots' in recordAt(document) ? recordAt(document) : recordAt(document, 'plan');
-  if (!Array.isArray(plan['slots'])) throw noPlan(file);
-  return revealed({ ...plan, slots: plan['slots'] });
+}
+
+function planIn(document: JsonRecord, file: string): ReturnType<typeof planDocument> {
+  const plan = 'slots' in document ? document : recordAt(document, 'plan');
+  if (Array.isArray(plan['slots'])) return revealed({ ...plan, slots: plan['slots'] });
+  if (!UNSOLVED.includes(document['state'])) throw noPlan(file);
+  throw new Failure(`the plan in ${file} is still being solved; wait, and download it again`, 2);
 }

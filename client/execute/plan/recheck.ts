@@ -7,6 +7,7 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { groupLimitsOf } from '../../../src/planning/alternatives.ts';
 import { rebind } from '../../../src/planning/rebind.ts';
 import { laterCheck } from '../../../src/rules/later-check.ts';
+import { withRemovalsChecked } from '../../../src/rules/removals.ts';
 import type { Carried } from '../../../src/rules/under-rules.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { type ClusterState, withPoolLabels } from '../../cluster/source.ts';
@@ -71,8 +72,7 @@ export async function shortfallOf(
 /** The preflight tests the rest of what `check` does. A plan that is applied already breaks nothing. @throws Failure */
 export async function assertHolds(plan: Plan, state: ClusterState, run: RunSpec): Promise<void> {
   if (plan.slots.length > 0 && boundSlots(plan, state.snapshot).length === 0) return;
-  const { violations } = await embedded.check(
-    checkRequest(withPoolLabels(state, plan.options.pools), plan, run),
-  );
+  const ofMoves = await embedded.check(checkRequest(withPoolLabels(state, plan.options.pools), plan, run));
+  const { violations } = withRemovalsChecked(ofMoves, plan, state.snapshot);
   if (violations.length > 0) throw misfit(driftLines({ drift: violations.map(({ message }) => message) }));
 }

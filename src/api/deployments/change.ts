@@ -30,6 +30,8 @@ export interface Change {
   event?: EventType;
   /** Further statements for the same atomic batch. */
   others?: Statement[];
+  /** The answer, if the change is not the one that was requested. */
+  refusal?: RequestProblem;
 }
 
 /**
@@ -57,10 +59,11 @@ export async function answerChange(
     const others = [
       ...(change.others ?? []),
       ...(change.event ? emit(store, { id, createdAt: now, type: change.event, data }) : []),
-      audit(store, auditEntry(context, service, action, plan.id)),
+      ...(change.refusal ? [] : [audit(store, auditEntry(context, service, action, plan.id))]),
     ];
     if (!(await changePlan(store, deployment, plan, changes, others))) continue;
     if (change.event) await service.wakeEvents();
+    if (change.refusal) throw change.refusal;
     return context.json(planShown({ ...plan, ...changes }, deployment, now), status);
   }
 }

@@ -10,8 +10,9 @@ import { fieldsOf } from '../http/fields.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
-import { answerChange, type Found, requireState } from './change.ts';
+import { answerChange, type Change, type Found, requireState } from './change.ts';
 import { DeploymentPlan, EXAMPLE_CLAIMED, planParams } from './plan-format.ts';
+import { whyInvalid } from './still-holds.ts';
 
 const ClaimRequest = z
   .strictObject({
@@ -79,6 +80,8 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
         // A concurrent claim of this plan makes the change fail, and it is then decided again.
         if (other && other.id !== plan.id)
           throw new RequestProblem('conflict', `The plan ${other.id} is being applied.`);
+        const why = await whyInvalid(store, found, plan.approvedFor);
+        if (why) return lapse(`The plan ${plan.id} is no longer valid (${why}).`);
         const claim = deployment.claims + 1;
         return {
           plan: {
@@ -170,4 +173,13 @@ function requireClaim(context: Context<AppEnv>, { deployment, plan }: Found): vo
     plan.claimant === context.get('actor').id;
   if (!isHis)
     throw new RequestProblem('conflict', `The claim ${number.slice(0, 20)} is not held by this key.`);
+}
+
+/** A plan that cannot be claimed loses its approval, or agents would try it again without end. */
+function lapse(reason: string): Change {
+  return {
+    plan: { state: 'lapsed', reason },
+    event: 'plan.lapsed',
+    refusal: new RequestProblem('conflict', reason),
+  };
 }

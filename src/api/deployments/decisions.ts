@@ -1,8 +1,5 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
-import type { Plan } from '../../model/plan.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
 import { carriedOutSince, claimedPlan } from '../../store/deployment-plans.ts';
-import { deploymentText } from '../../store/deployments.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { readInput, readOptionalBody } from '../http/body.ts';
@@ -12,7 +9,7 @@ import { type AppEnv, BODY_PROBLEMS, jsonContent, jsonResponse, operation } from
 import type { Service } from '../service.ts';
 import { answerChange, type Found, requireState } from './change.ts';
 import { DeploymentPlan, EXAMPLE_PROPOSED, planParams } from './plan-format.ts';
-import { stillHolds } from './still-holds.ts';
+import { whyInvalid } from './still-holds.ts';
 
 const Decision = z
   .strictObject({ reason: z.string().min(1).max(1_000).optional() })
@@ -93,15 +90,11 @@ async function requireKnown(store: TenantStore, { deployment, snapshot, now }: F
 }
 
 /** @throws RequestProblem `conflict` when the deployment has changed so that the plan breaks rules */
-async function requireHolding(store: TenantStore, { deployment, snapshot, plan }: Found): Promise<void> {
-  if (plan.snapshot === snapshot.id) return;
-  const [made, latest] = await Promise.all(
-    [plan.id, snapshot.digest].map((key) => deploymentText(store, deployment.id, key)),
-  );
-  const check = stillHolds(JSON.parse(latest ?? '{}') as Snapshot, JSON.parse(made ?? '{}') as Plan);
-  if ('errors' in check || !check.valid)
+async function requireHolding(store: TenantStore, found: Found): Promise<void> {
+  const why = await whyInvalid(store, found, found.plan.snapshot);
+  if (why)
     throw new RequestProblem(
       'conflict',
-      `The deployment has changed, and the plan ${plan.id} is no longer valid. See …/review for details.`,
+      `The plan ${found.plan.id} is no longer valid (${why}). See …/review for details.`,
     );
 }

@@ -1,0 +1,44 @@
+/** Compares the nodes that a plan removes with those that a later snapshot retains. */
+import { type CheckAnswer, MAX_VIOLATIONS } from '../model/check/answer.ts';
+import { goalOf } from '../model/options/goals.ts';
+import type { Plan } from '../model/plan.ts';
+import { occupiedNodes } from '../model/replicas/placement.ts';
+import { nodesToRemove } from '../model/scheduling/removable.ts';
+import { retentions } from '../model/scheduling/retentions.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import type { Violation } from '../model/violation.ts';
+import { movesOf } from './slot-check.ts';
+
+/** A drain or a network policy may empty a node that must stay, because its purpose does not need the removal. */
+export function forbiddenRemovals(plan: Plan, latest: Snapshot): Violation[] {
+  const { options, slots, returnable } = plan;
+  const retained = retentions(latest, options);
+  const emptied = goalOf(options) === 'network' ? [] : nodesToRemove(plan);
+  const filled = new Set(movesOf(slots).map(({ to }) => to));
+  // Plans before version 0.6 list excluded nodes as returnable.
+  const idle = returnable.map(({ node }) => node).filter((node) => !filled.has(node));
+  return [...new Set([...emptied, ...idle]).difference(new Set(options.drain?.nodes))].flatMap((subject) => {
+    const why = retained.get(subject)?.why;
+    const slot = slots.findIndex((each) => each.emptied.includes(subject)) + 1;
+    const message = `the plan removes ${subject}, which must stay because ${why}`;
+    return why ? { rule: 'excluded', slot, subject, excess: '1', message } : [];
+  });
+}
+
+/** Adds them to the checker's verdict on the plan's moves. @param plan absent for bare moves, which remove nothing */
+export function withRemovalsChecked(
+  answer: CheckAnswer,
+  plan: Plan | undefined,
+  latest: Snapshot,
+): CheckAnswer {
+  const found = plan ? forbiddenRemovals(plan, latest) : [];
+  if (found.length === 0) return answer;
+  const violations = [...found, ...answer.violations].slice(0, MAX_VIOLATIONS);
+  return { ...answer, valid: false, violations, total: answer.total + found.length };
+}
+
+/** Those of the plan's nodes that are empty now, and may go. */
+export function removableNow(plan: Plan, latest: Snapshot): string[] {
+  const idle = new Set(latest.nodes.map(({ name }) => name)).difference(occupiedNodes(latest));
+  return [...new Set(nodesToRemove(plan)).intersection(idle).difference(retentions(latest))].sort();
+}
