@@ -7,6 +7,7 @@ import { keys } from './api/auth/keys.ts';
 import { me } from './api/auth/me.ts';
 import { signIn } from './api/auth/sign-in.ts';
 import { tenant } from './api/auth/tenant.ts';
+import { agentLimits } from './api/deployments/agent-limits.ts';
 import { approvalPolicy } from './api/deployments/approval-policy.ts';
 import { planClaims } from './api/deployments/claims.ts';
 import { clusterBinding } from './api/deployments/cluster.ts';
@@ -105,6 +106,7 @@ export function createApp(service: Service): OpenAPIHono<AppEnv> {
   planClaims(app, service);
   savings(app, service);
   reportedSaving(app, service);
+  agentLimits(app, service);
   clusterBinding(app, service);
   deploymentTargets(app, service);
   subscriptions(app, service);

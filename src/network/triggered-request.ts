@@ -1,10 +1,9 @@
 /** The request for the plan that missed targets trigger. */
 import { callsBelow } from '../model/network/call-delay.ts';
 import { latencyTable } from '../model/network/latency-table.ts';
-import { withExistingNames } from '../model/options/existing.ts';
+import { type AgentLimits, limitsAmong, withinLimits } from '../model/options/agent-limits.ts';
 import { goalOf } from '../model/options/goals.ts';
 import { defaultLimit } from '../model/options/keep-latency.ts';
-import { withRole } from '../model/options/roles.ts';
 import type { Options } from '../model/options.ts';
 import type { PlanRequest } from '../model/read-question.ts';
 import { refKey, type Snapshot } from '../model/snapshot.ts';
@@ -14,11 +13,7 @@ import { callDelays, floorOf } from './target-delays.ts';
 import { workloadOfTarget } from './target-warnings.ts';
 
 /** What an observer, such as the agent, states about its own plans. */
-export interface ObserverLimits {
-  readonly options?: Options | undefined;
-  /** The workloads in their cooldown. */
-  readonly recentlyMoved?: readonly string[] | undefined;
-}
+export type ObserverLimits = Omit<AgentLimits, 'avoidedNodes'>;
 
 export interface DueTarget {
   readonly name: string;
@@ -36,36 +31,24 @@ const NAMED = 3;
 
 /**
  * The options of an observer's other plans that a triggered plan shares. `keepLatency` is not among them, because no
- * replica could then leave a slow zone before its partners.
+ * replica could then leave a slow zone before its partners. Only a saving needs a minimum.
  */
-export function sharedLimits({ keepLatency: _, ...options }: Options): Options {
-  return withRole(options, ({ purpose }) => purpose === 'limit' || purpose === 'balance');
+export function sharedLimits({ keepLatency: _, minimumSaving: __, ...options }: Options): Options {
+  return limitsAmong(options);
 }
 
-/** The stored options take precedence, but lift neither the observer's exclusions nor its limit on moves. */
-export function triggeredOptions(
-  { snapshot, options: stored }: PlanRequest,
-  { options = {}, recentlyMoved = [] }: ObserverLimits,
-): Options {
-  const exclude = {
-    ...options.exclude,
-    workloads: [...(options.exclude?.workloads ?? []), ...recentlyMoved],
-  };
-  const { exclude: own, ...limits } = withExistingNames(snapshot, { ...sharedLimits(options), exclude });
-  const excluded = (['nodes', 'workloads', 'namespaces'] as const)
-    .map((kind) => [kind, [...new Set(stored.exclude?.[kind]).union(new Set(own?.[kind]))]] as const)
-    .filter(([, names]) => names.length > 0);
+/** The options of a missed target's plan, within the limits of an observer or agent. */
+export function triggeredOptions(request: PlanRequest, limits: AgentLimits): Options {
+  const { snapshot, options: stored } = request;
+  const options = sharedLimits(limits.options ?? {});
   const isOpen = goalOf(stored) === 'save' && stored.communicationPrice === undefined;
   return {
     ...(isOpen && hasTraffic(snapshot) && snapshot.latency?.pairs.length && { strategy: 'hybrid' }),
-    ...limits,
-    ...stored,
-    ...(excluded.length > 0 && { exclude: Object.fromEntries(excluded) }),
-    ...(limits.maxMoves !== undefined && {
-      maxMoves: Math.min(limits.maxMoves, stored.maxMoves ?? Infinity),
-    }),
+    ...withinLimits(request, { ...limits, options }),
     // A floor alone would turn `keepLatency` on.
-    ...(limits.latencyFloorMicroseconds !== undefined && { keepLatency: defaultLimit(stored) !== undefined }),
+    ...(options.latencyFloorMicroseconds !== undefined && {
+      keepLatency: defaultLimit(stored) !== undefined,
+    }),
   };
 }
 

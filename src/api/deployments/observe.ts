@@ -1,17 +1,19 @@
 import type { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { latestQuestion, planDeployment } from '../../jobs/plan-deployment.ts';
+import { deploymentRequest } from '../../jobs/deployment-request.ts';
+import { planDeployment } from '../../jobs/plan-deployment.ts';
 import { sha256 } from '../../model/canonical.ts';
 import { unknownToCompliance, withCompliance } from '../../model/compliance.ts';
 import { judgeServiceLevels, type Observation, type Watch } from '../../network/service-levels.ts';
 import { targetWarnings } from '../../network/target-warnings.ts';
-import { aimedSnapshot, type ObserverLimits, triggeredOptions } from '../../network/triggered-request.ts';
+import { aimedSnapshot, type ObserverLimits } from '../../network/triggered-request.ts';
 import { addDecision, rememberWatch, targetsOf } from '../../store/deployment-targets.ts';
 import { drawId } from '../../store/draw-id.ts';
 import type { Statement } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import type { AppEnv } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
+import { isFromAgent } from './agent-limits.ts';
 import { findDeployment } from './format.ts';
 import { Misses } from './misses.ts';
 import type { Judged, Targets } from './targets-format.ts';
@@ -65,9 +67,12 @@ async function tryObserve(
     return (json === stored.watch && others.length === 0) || rememberWatch(store, stored, json, others);
   };
   if (verdict !== 'ask') return (await remember(after)) && { targets: shown(), outcome: verdict };
-  const request = await latestQuestion(store, known, {}, rules.options, 'network', (standing) =>
-    triggeredOptions(standing, limits),
-  );
+  const request = await deploymentRequest(store, known, {
+    kind: 'missed-target',
+    options: rules.options,
+    observer: limits,
+    isFromAgent: isFromAgent(context),
+  });
   const { compliance = [] } = rules;
   if ('errors' in request || unknownToCompliance(request.snapshot, compliance))
     return { targets: shown(), outcome: 'options-unfit' };

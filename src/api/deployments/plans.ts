@@ -1,6 +1,7 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { latestQuestion, planDeployment } from '../../jobs/plan-deployment.ts';
+import { deploymentRequest } from '../../jobs/deployment-request.ts';
+import { planDeployment } from '../../jobs/plan-deployment.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { deploymentPlan, listPlans } from '../../store/deployment-plans.ts';
 import { deploymentText } from '../../store/deployments.ts';
@@ -22,6 +23,7 @@ import {
 } from '../openapi/operation.ts';
 import { planJson } from '../plans/form.ts';
 import type { Service } from '../service.ts';
+import { isFromAgent } from './agent-limits.ts';
 import { isEarlierAgent, withoutStart } from './agent-plan.ts';
 import { deploymentParams, findDeployment, nameOf } from './format.ts';
 import {
@@ -60,7 +62,7 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       made: planPath,
       summary: 'Create a deployment plan',
       description:
-        "Starts a job for the latest snapshot. Options in the request override the deployment's options for this plan.",
+        "Starts a job for the latest snapshot. Options in the request override the deployment's options for this plan. It keeps the limits of the deployment's agent.",
       request: {
         params: deploymentParams,
         headers: PreferHeader,
@@ -113,6 +115,8 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       operationId: 'getDeploymentPlan',
       scope: 'read',
       summary: 'Get a deployment plan',
+      // As a declared parameter, the header would change this method's signature in the Go SDK.
+      description: 'With the header `Prefer: wait=…`, waits up to 50 seconds until the plan is solved.',
       request: { params: planParams },
       responses: {
         200: jsonResponse('The plan, including its moves once they are computed.', DeploymentPlanInFull, {
@@ -122,7 +126,7 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       },
     },
     async (context) => {
-      const { deployment, plan } = await findPlan(context);
+      const { deployment, plan } = await awaitedPlan(context);
       const json = await deploymentText(storeOf(context), deployment.id, plan.id);
       const shown = JSON.stringify(planShown(plan, deployment, service.now()));
       if (await isEarlierAgent(context, plan)) context.set('planForm', '0.3');
@@ -134,12 +138,25 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
   );
 }
 
+async function awaitedPlan(context: Context<AppEnv>): ReturnType<typeof findPlan> {
+  const found = await findPlan(context);
+  const wait = preferredWait(context.req.header('Prefer'));
+  if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);
+  if (!wait || found.plan.state !== 'planning') return found;
+  await waitForEnd(storeOf(context), found.plan.job, wait);
+  return findPlan(context);
+}
+
 async function postPlan(context: Context<AppEnv>, service: Service): Promise<Response> {
   const wait = preferredWait(context.req.header('Prefer'));
   const store = storeOf(context);
   const known = await findDeployment(context);
   const { options } = readInput(await readOptionalBody(context.req.raw), readChanges);
-  const request = await latestQuestion(store, known, options);
+  const request = await deploymentRequest(store, known, {
+    kind: 'request',
+    options,
+    isFromAgent: isFromAgent(context),
+  });
   if ('errors' in request) throw misfit(request);
   const made = madeId(context, service);
   const [id, job] = [`dpl_${made}`, drawId('job', service)];

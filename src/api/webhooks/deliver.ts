@@ -1,5 +1,6 @@
 import { z } from '@hono/zod-openapi';
-import { latestQuestion, planDeployment } from '../../jobs/plan-deployment.ts';
+import { deploymentRequest } from '../../jobs/deployment-request.ts';
+import { planDeployment } from '../../jobs/plan-deployment.ts';
 import { sha256 } from '../../model/canonical.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { deploymentByName, type KnownDeployment } from '../../store/deployments.ts';
@@ -47,7 +48,7 @@ export async function foresee(
   const news = alert.identities.filter((identity) => !told.has(identity));
   const turn = (last?.turn ?? 0) + 1;
   if (outcome.outcome !== 'job' || !deployment) return { outcome, asked: null, news, turn };
-  const request = await latestQuestion(store, deployment);
+  const request = await deploymentRequest(store, deployment, { kind: 'alert' });
   if ('errors' in request) return { outcome: { outcome: 'options-unfit' }, asked: null, news, turn };
   return { outcome, asked: { deployment, question: request }, news, turn };
 }

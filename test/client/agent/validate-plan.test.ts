@@ -33,3 +33,41 @@ test('an unreadable, forbidden or outdated plan is refused with the reason', () 
   const moves = slot?.moves.map((move) => ({ ...move, to: 'nowhere' }));
   expect(ask({ ...hand, slots: [{ ...slot, moves }, ...others] })).toContain('no longer fits the cluster');
 });
+
+const askWith = (options: object, plan: object = hand) =>
+  validatePlan(
+    plan,
+    { snapshot },
+    { ...config, planning: { interval: 0, surplusFor: 0, cooldown: 0, catalog: false, options } },
+    0,
+  );
+
+test.each([
+  [{ exclude: { nodes: ['n1'] } }, 'n1 may not gain or lose pods (planning.exclude)'],
+  [{ exclude: { workloads: ['A'] } }, 'default/A may not move (planning.exclude)'],
+  [{ exclude: { namespaces: ['default'] } }, 'may not move (planning.exclude)'],
+  [{ include: { nodes: ['n1'] } }, 'may not gain or lose pods (planning.include)'],
+  [{ include: { namespaces: ['gone'] } }, 'may not move (planning.include)'],
+  [{ keep: { nodes: ['n1'] } }, 'n1 may not be removed (planning.keep)'],
+])('a plan that was made without %j is refused', (options, reason) => {
+  expect(askWith(options)).toContain(reason);
+});
+
+test('a kept node may be drained, or emptied by a plan that keeps it', () => {
+  for (const option of ['drain', 'keep']) {
+    const plan = { ...hand, options: { ...hand.options, [option]: { nodes: ['n1'] } } };
+    expect(askWith({ keep: { nodes: ['n1'] } }, plan)).toHaveProperty('commission');
+  }
+});
+
+test("the agent's exclusions bind the repairs of a plan that was made without them", () => {
+  const nodes = [...snapshot.nodes, { ...snapshot.nodes[0], name: 'spare' }];
+  const options = { exclude: { nodes: ['spare', 'gone'], namespaces: ['later'] } };
+  const planning = { interval: 0, surplusFor: 0, cooldown: 0, catalog: false, options };
+  expect(validatePlan(hand, { snapshot: { ...snapshot, nodes } }, { ...config, planning }, 0)).toMatchObject({
+    commission: {
+      approval: { limits: { exclude: { nodes: ['spare'] } } },
+      rules: { options: { exclude: { namespaces: ['later'] } } },
+    },
+  });
+});

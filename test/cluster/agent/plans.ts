@@ -47,9 +47,14 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
     const start = () => account.start(['--config', config], undefined, { RESTOW_API_KEY: service.agentKey });
 
     await cases.run('a plan that the policy of the cluster forbids is refused, with the reason', async () => {
+      allow({ allowRecreate: true });
+      const earlier = await start();
+      const { id } = await service.propose();
+      await earlier.stop();
+      // A plan that is made after this change would keep the limit.
       allow({ allowRecreate: true, movesPerDay: 1 });
       const agent = await start();
-      const { state, reason = '' } = await service.approve((await service.propose()).id);
+      const { state, reason = '' } = await service.approve(id);
       await agent.stop();
       return state === 'failed' && reason.includes('within a day') ? [] : [`${state}: ${reason}`];
     });

@@ -54,6 +54,8 @@ export class Service {
   /** Requests a plan for the agent's latest snapshot. */
   async propose(): Promise<ShownPlan> {
     await until('the service knows the cluster', () => this.ask('GET', '').then(() => true));
+    // An earlier agent's limits may be stored, until this one has uploaded.
+    await this.ask('PUT', '/agent-limits', {});
     const options = { allowRecreate: true, reserve: 'none' };
     const { id } = await this.ask<ShownPlan>('POST', '/plans', { options });
     await until('there is a plan', async () => (await this.plan(id)).state === 'proposed');

@@ -1,0 +1,56 @@
+/** Enforces the agent's `include`, `exclude` and `keep` on a plan that may have been made without them. */
+
+import { excluding } from '../../src/model/options/agent-limits.ts';
+import { withExistingNames } from '../../src/model/options/existing.ts';
+import { resolveExclusion, withWholeOwners } from '../../src/model/options/taking-part.ts';
+import type { Options } from '../../src/model/options.ts';
+import type { Move, Plan } from '../../src/model/plan.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { someOf } from '../../src/planning/report/wording.ts';
+import type { RunScope } from '../../src/rules/run-scope.ts';
+import { withCurrentWorkloads } from '../../src/rules/slot-check.ts';
+
+/** What the plan changes although a setting protects it. A drain may name a kept node. */
+export function protectedChanges(
+  settings: Options,
+  snapshot: Snapshot,
+  moves: readonly Move[],
+  { drain, required }: RunScope,
+): string[] {
+  const own = withWholeOwners(snapshot, settings);
+  const moved = withCurrentWorkloads(moves, snapshot).map(({ workload }) => workload);
+  const touched = moves.flatMap(({ from, to }) => [from, to]);
+  const about = (changed: readonly string[], listed: readonly string[], fault: string): string[] => {
+    const names = [...new Set(changed).intersection(new Set(listed))].sort();
+    return names.length > 0 ? [`${someOf(names)} ${fault}`] : [];
+  };
+  const removed = drain.filter((name) => !required?.includes(name));
+  return [
+    ...(['include', 'exclude'] as const).flatMap((name) => {
+      const { nodes, workloads } = resolveExclusion(snapshot, { [name]: own[name] });
+      return [
+        ...about(moved, workloads, `may not move (planning.${name})`),
+        ...about(touched, nodes, `may not gain or lose pods (planning.${name})`),
+      ];
+    }),
+    ...about(removed, own.keep?.nodes ?? [], 'may not be removed (planning.keep)'),
+  ];
+}
+
+/** The plan with the agent's exclusions among its own, so that they bind its repairs. */
+export function withProtection(plan: Plan, settings: Options, snapshot: Snapshot): Plan {
+  if (!settings.include && !settings.exclude) return plan;
+  const own = withExistingNames(snapshot, withWholeOwners(snapshot, settings));
+  const exclude = resolveExclusion(snapshot, { ...own, ...excluding(plan.options.exclude, own.exclude) });
+  // These cover the nodes and workloads that appear during the run.
+  const options = {
+    ...(own.include && { include: own.include }),
+    ...plan.rules?.options,
+    ...excluding(plan.rules?.options?.exclude, { namespaces: settings.exclude?.namespaces }),
+  };
+  return {
+    ...plan,
+    options: { ...plan.options, exclude },
+    ...(plan.rules && { rules: { ...plan.rules, options } }),
+  };
+}
