@@ -46,7 +46,7 @@ export function* firstFits({ snapshot, options }: Request): Generator<PlanClaim>
           Number(typeOf(b) === type) - Number(typeOf(a) === type) || pricePerCore(a) - pricePerCore(b),
       );
       for (const fill of options.reserve || options.holdLocations ? [1, 0.85, 0.7] : [1])
-        yield fit(pods, order, fill, regionOf);
+        yield firstFit(pods, order, fill, regionOf);
     }
   }
 }
@@ -60,7 +60,7 @@ function admits({ name, labels = {} }: Node, workload: Workload): boolean {
 }
 
 /** The first three replicas of a workload take a zone each. A pod that fits nowhere stays. */
-function fit(
+function firstFit(
   pods: readonly Pod[],
   nodes: readonly Node[],
   fill: number,

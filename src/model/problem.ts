@@ -4,7 +4,13 @@ import type { LatencyMode, ResolvedOptions } from './options.ts';
 import type { Links } from './problem/bandwidth.ts';
 import type { Commitments } from './problem/commitments.ts';
 import type { SideRules } from './problem/forms.ts';
-import type { Communication, EvenSpread, Preferences, Repair } from './problem/objective-terms.ts';
+import type {
+  Communication,
+  EvenSpread,
+  LimitRepair,
+  Preferences,
+  Repair,
+} from './problem/objective-terms.ts';
 import type { Reserve } from './problem/reserve-form.ts';
 import type { Room } from './problem/room-form.ts';
 import type { LocalRouting } from './problem/routing-form.ts';
@@ -62,6 +68,8 @@ export interface Problem extends SideRules, Links {
   readonly surcharge: number;
   /** Undefined where nothing is to be repaired. */
   readonly repair: Repair | undefined;
+  /** Only `auto` and `ilp` have it. */
+  readonly limitRepair?: LimitRepair | undefined;
   /** With the option `rebalance`, whose objective replaces the price. Only `auto` reads it. */
   readonly rebalance?: readonly EvenSpread[] | undefined;
   /** Strategies may ignore it: `src/solver/reserve` decides which of their plans keep it. */

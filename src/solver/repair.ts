@@ -1,14 +1,22 @@
 /** The option `repair` in the objective: each violation that remains adds one surcharge to the price. */
+
 import { type Problem, released, type Schedule } from '../model/problem.ts';
+import { missedPrice, unrepairedLimits } from './missed-limits.ts';
 import { applyRows, initialProgress, type Progress } from './progress.ts';
 import { rowsOf } from './schedule.ts';
 
 /** The surcharges after a schedule, in money units. */
 export function unrepairedPrice(problem: Problem, schedule: Schedule): number {
-  if (!problem.repair) return 0;
+  const ofLimits = missedPrice(problem, unrepairedLimits(problem, schedule));
+  if (!problem.repair) return ofLimits;
   const progress = initialProgress(problem);
   applyRows(problem, progress, rowsOf(schedule));
-  return problem.surcharge * countViolations(problem, progress);
+  return ofLimits + problem.surcharge * countViolations(problem, progress);
+}
+
+/** Whether the option has anything to fix. */
+export function hasRepairs({ repair, limitRepair }: Problem): boolean {
+  return repair !== undefined || limitRepair !== undefined;
 }
 
 /** A lower bound on the surcharges: the violations that remain even if every movable replica leaves. */

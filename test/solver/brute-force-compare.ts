@@ -1,4 +1,5 @@
 import { money, parseMoney } from '../../src/model/decimal.ts';
+import { repairsLimits } from '../../src/model/options/repair.ts';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { occupiedNodes } from '../../src/model/replicas/placement.ts';
@@ -179,7 +180,12 @@ export function levels(snapshot: Snapshot, options: Options, reached: Reached): 
 
 export function bestReached(snapshot: Snapshot, options: Options, reached: readonly Reached[]): Reached {
   const { maxSlots, maxMoves } = resolveOptions(snapshot, options);
-  const rank = (one: Reached) => [...levels(snapshot, options, one), BigInt(one.moves), BigInt(one.slots)];
+  const rank = (one: Reached) => [
+    ...(repairsLimits(options) ? [one.unmet ?? 0n, one.missed ?? 0n] : []),
+    ...levels(snapshot, options, one),
+    BigInt(one.moves),
+    BigInt(one.slots),
+  ];
   const isBelow = (a: bigint[], b: bigint[]) => {
     const differing = a.findIndex((value, level) => value !== b[level]);
     return differing >= 0 && a[differing] < b[differing];

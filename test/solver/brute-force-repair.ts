@@ -4,6 +4,7 @@ import type { Engine } from '../../src/solver/highs.ts';
 import { withBreaches } from '../generate/breaches.ts';
 import { drawnChoices } from '../generate/choices.ts';
 import { drawnRestarts, withKindRules } from '../generate/kind-rules.ts';
+import { withPaths } from '../generate/paths.ts';
 import { withPodRules } from '../generate/pod-rules.ts';
 import { withPreferences } from '../generate/preferences.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
@@ -24,7 +25,7 @@ export const FIRST_BROKEN = 60_000;
 function brokenInstance(i: number): Snapshot {
   const plain = withBreaches(i % 3 === 2 ? tightSnapshot(i) : tinySnapshot(i), i);
   const kinds = i % 5 === 0 ? withKindRules(plain, i) : plain;
-  const pods = i % 4 === 0 ? withPodRules(kinds, i) : kinds;
+  const pods = i % 4 === 0 ? withPodRules(kinds, i) : i % 2 === 1 ? withPaths(kinds, i) : kinds;
   return i % 6 === 1 ? withPreferences(pods, i) : pods;
 }
 
@@ -56,10 +57,34 @@ export async function compareBroken(i: number, engine: Engine): Promise<Comparis
     repaired: (reached[0].unmet ?? 0n) > (best.unmet ?? 0n) ? 1 : 0,
     faults: [],
   };
-  const strategies = { proving: ['ilp', 'auto'], others: ['exact', 'search', 'heuristic'] } as const;
   const question = { snapshot, options, best: expected };
-  result.faults = await answerFaults(i, question, strategies, engine, (strategy, plan) => {
-    if (strategy === 'search' && plan.objective.levels[0].value === String(best.unmet)) result.searched = 1;
-  });
+  const ofProvers = await answerFaults(
+    i,
+    question,
+    { proving: ['ilp', 'auto'] },
+    engine,
+    (strategy, { network }) => {
+      const missed = network?.missed.length ?? 0;
+      if (BigInt(missed) !== best.missed)
+        result.faults.push(`instance ${i}: ${strategy} misses ${missed} limits, not ${best.missed}`);
+    },
+  );
+  // The other strategies leave missed limits as they are.
+  const cheapest = levels(
+    snapshot,
+    options,
+    bestReached(snapshot, { ...options, strategy: 'search' }, reached),
+  );
+  const others = { proving: [], others: ['exact', 'search', 'heuristic'] } as const;
+  const ofOthers = await answerFaults(
+    i,
+    { ...question, best: cheapest },
+    others,
+    engine,
+    (strategy, plan) => {
+      if (strategy === 'search' && plan.objective.levels[0].value === String(best.unmet)) result.searched = 1;
+    },
+  );
+  result.faults.push(...ofProvers, ...ofOthers);
   return result;
 }

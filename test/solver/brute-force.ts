@@ -20,6 +20,8 @@ export interface Reached {
   price: bigint;
   /** The number of unmet demands; undefined without `repair`. */
   unmet?: bigint;
+  /** The latency limits that it misses; undefined without `repair`. */
+  missed?: bigint;
   /** The cost of missed preferences, in the same units. */
   preferences: bigint;
   /** The cost of communication, in the same units; undefined if it has no price. */
@@ -128,13 +130,19 @@ function enumerate(given: Snapshot, latencyIn: LatencyMode, options: Options): R
     const used = snapshot.nodes.filter(({ name }) => nodes.includes(name));
     const price = used.reduce((sum, { pricePerHour }) => sum + money(pricePerHour ?? 0), 0n);
     const moving = replicas.filter(({ node }, i) => node !== nodes[i]);
-    const { objective } = check({ slots: path }).recomputed;
+    const {
+      recomputed: { objective },
+      effects,
+    } = check({ slots: path });
     const isItemized = snapshot.commitments ?? snapshot.trafficPrices;
     return {
       price: isItemized ? money(objective.levels[0].value) : price,
       preferences: money(objective.preferences?.after ?? 0),
       ...(objective.communication && { communication: money(objective.communication.after) }),
-      ...(options.repair && { unmet: BigInt(objective.levels[0].value) }),
+      ...(options.repair && {
+        unmet: BigInt(objective.levels[0].value),
+        missed: BigInt(effects?.().network?.missed.length ?? 0),
+      }),
       moves: moving.length,
       slots: path.length,
       path,

@@ -51,6 +51,8 @@ test.each<[MigrationShape, Options]>([
   [{}, { rebalance: true }],
   [{ paths: true }, { rebalance: true }],
   [{ budgets: 1 }, { rebalance: true, ...PACED }],
+  [{ paths: true }, { repair: true }],
+  [{ budgets: 1 }, { repair: true, ...PACED }],
 ])('an application that is split over regions is joined: %o, %o', async (shape, options) => {
   const { snapshot } = migration({ nodes: 6, full: 0.4, ...shape });
   const moves = snapshot.workloads.flatMap(({ name, replicas }) =>
@@ -66,7 +68,7 @@ test.each<[MigrationShape, Options]>([
   );
   const plan = await planOf(
     applyPlan(snapshot, { slots: [{ moves }] }),
-    { ...options, workLimit: 200_000 },
+    { ...options, workLimit: 60_000 },
     engine,
   );
   expect(plan.inherited.length).toBeGreaterThan(3);

@@ -5,6 +5,7 @@ import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { withBreaches } from '../generate/breaches.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
+import { tightLimit } from '../generate/tight-limit.ts';
 
 /** Plans with the option `repair`, and the same without it. */
 
@@ -83,3 +84,29 @@ test('search repairs most of larger deployments', async () => {
   // Of 166, the integer program leaves 31, and search 47.
   expect(found).toBeLessThan(0.35 * broken);
 }, 300_000);
+
+test.each(['auto', 'ilp'] as const)(
+  '%s meets a missed latency limit at the least bill, also without stress',
+  async (strategy) => {
+    expect((await planOf(tightLimit(), { strategy })).network?.missed).toHaveLength(1);
+    const quiet = { ...tightLimit(), calls: [{ from: 'login', to: 'db', maxLatencyMicroseconds: 5000 }] };
+    for (const snapshot of [tightLimit(), quiet])
+      expect(await planOf(snapshot, { strategy, repair: true })).toMatchObject({
+        status: 'optimal',
+        cost: { after: '0.35' },
+        network: { missed: [] },
+      });
+  },
+);
+
+test('a limit without room is named, and is no part of the released figure `unmet`', async () => {
+  const plan = await planOf(tightLimit({ requests: { cpu: 1.5 } }), { repair: true });
+  expect(plan).toMatchObject({ status: 'optimal', cost: { after: '0.35' }, unmet: [] });
+  expect(plan.objective.levels[0]).toEqual({ name: 'unmet', value: '0', bound: '0', gap: '0' });
+  expect(plan.network?.missed).toMatchObject([{ workloads: ['default/login', 'default/db'] }]);
+});
+
+test('a search that ends before it has met a limit claims no proof', async () => {
+  const plan = await planOf(tightLimit(), { repair: true, workLimit: 1 });
+  expect(plan).toMatchObject({ status: 'feasible', calls: { keptAfter: 0 } });
+});

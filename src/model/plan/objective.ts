@@ -76,7 +76,7 @@ export const Score = z
     levels: z
       .array(Level)
       .describe(
-        'One level for `weighted`. For `lexicographic`: price (the bill), preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet. `makeRoom` has `unmet` (pods without a place), the cost of any new nodes and moves, and `moves`. `rebalance` has one `unmet` for each of `faults`, in their order, and `moves`. With `keepRoom`, the price includes `room.nodes`, and the bounds hold for plans that start the same pods.',
+        'One level for `weighted`. For `lexicographic`: price (the bill), preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet, and for `repair` meet the same latency limits. `makeRoom` has `unmet` (pods without a place), the cost of any new nodes and moves, and `moves`. `rebalance` has one `unmet` for each of `faults`, in their order, and `moves`. With `keepRoom`, the price includes `room.nodes`, and the bounds hold for plans that start the same pods.',
       ),
   })
   .meta({ id: 'Score' });

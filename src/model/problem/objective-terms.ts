@@ -86,6 +86,24 @@ export interface Repair {
   readonly most: number;
 }
 
+/** The stated latency limit of a call or path that is missed at the start. */
+export interface MissedLimit {
+  readonly workloads: readonly number[];
+  /** Microseconds. */
+  readonly limit: number;
+  /** Which callees must be within it. `local` stands for those of a local route. */
+  readonly reach: 'all' | 'nearest' | 'local';
+  /** @param placed replicas by location, [workload] */
+  isMissed(placed: readonly Map<number, number>[]): boolean;
+}
+
+/** The latency limits that `repair` is to meet. */
+export interface LimitRepair {
+  readonly limits: readonly MissedLimit[];
+  /** Money units for each that stays missed. That exceeds all costs, and all of them together cost less than a `surcharge`. */
+  readonly price: number;
+}
+
 /** For `rebalance`: the domains should differ by at most `maxSkew` replicas of the counted workloads. */
 export interface EvenSpread extends Topology {
   /** Its level in the objective, from `FAULT`. */

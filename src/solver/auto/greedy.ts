@@ -14,13 +14,13 @@ import { guidingAlpha, offer, type State } from './state.ts';
 import { DEFRAGMENT, ORDERING_ROUNDS } from './tuning.ts';
 
 /** Offers the plan of the greedy drain. */
-export function* greedyPlan(problem: Problem, state: State): Task<void> {
+export function* greedyPlan(problem: Problem, state: State, start = EMPTY_SCHEDULE): Task<void> {
   const packing = new Packing(
     problem,
     replicasOf(problem),
     new Rng(state.random),
     optionsFor(problem),
-    EMPTY_SCHEDULE,
+    start,
   );
   yield 50 + problem.groups + problem.nodes;
   yield* drain(packing);

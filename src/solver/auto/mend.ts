@@ -1,4 +1,5 @@
-/** The phase `mend`, for the option `rebalance`: it visits each missed limit and each workload in turn, until none improves. */
+/** The phase `mend`, for the options `rebalance` and `repair`: it visits each missed limit and each workload in turn, until none improves. */
+
 import { FAULT } from '../../model/plan/objective.ts';
 import type { Schedule } from '../../model/problem.ts';
 import { leastFaults } from '../balance/faults.ts';
@@ -7,14 +8,17 @@ import { Mending } from '../balance/mending.ts';
 import { endStateOf } from '../end-state.ts';
 import { better, evaluate, isProved } from '../levels.ts';
 import { fitsNodes } from '../room/fit-nodes.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { greedilyRepaired } from '../search/index.ts';
 import type { Task } from '../task.ts';
 import type { Context, StageEnd } from './context.ts';
-import { raiseBounds, type State } from './state.ts';
+import { greedyPlan } from './greedy.ts';
+import { initialState, offer, raiseBounds, type State } from './state.ts';
 
 /** The work units of a stage double from the first, so that a low work limit still gives a plan. */
 const STAGE_WORK = { first: 5000, most: 500_000 };
 
-export function* mendStage({ problem }: Context, state: State): Task<StageEnd> {
+export function* mendStage({ problem }: Pick<Context, 'problem'>, state: State): Task<StageEnd> {
   // Where moves are scarce, each level of faults is mended for all workloads before the next.
   const isScarce = problem.maxMoves < problem.movableReplicas;
   const depth = state.mended?.depth ?? (isScarce ? FAULT.skewed : FAULT.sharingNode);
@@ -66,4 +70,24 @@ export function* mendStage({ problem }: Context, state: State): Task<StageEnd> {
   const { counts, moves } = leastFaults(problem);
   if (isProved(evaluate(problem, best).faults ?? [], counts)) raiseBounds(state, [...counts, moves]);
   return { isLast: isLast && depth === FAULT.sharingNode };
+}
+
+/** Meets the limits of `repair` as `rebalance` would, before a saving uses up the room. Later phases lower the bill. */
+export function* mendLimitsStage({ problem }: Context, state: State): Task<StageEnd> {
+  const forLimits = { ...problem, rebalance: [], limitRepair: undefined };
+  const mended = state.mended ?? { next: 0, idle: 0, depth: FAULT.sharingNode };
+  const own = {
+    ...initialState(forLimits),
+    stages: state.stages,
+    mended,
+    best: mended.repaired ?? EMPTY_SCHEDULE,
+  };
+  const end = yield* mendStage({ problem: forLimits }, own);
+  state.mended = { ...own.mended, repaired: own.best };
+  const { best, work } =
+    problem.repair && end.isLast ? greedilyRepaired(problem, own.best) : { ...own, work: 0 };
+  yield work;
+  yield* offer(problem, state, best);
+  if (end.isLast) yield* greedyPlan(problem, state, best);
+  return end;
 }

@@ -1,12 +1,13 @@
 import { hasPlacementCosts, levelsOf, relaxationBounds } from '../levels.ts';
 import { hasFinalRules, scoreOf } from '../objective.ts';
+import { hasRepairs } from '../repair.ts';
 import { search, searchFrom } from '../search/index.ts';
 import type { Context, PipelinePhase, Stage } from './context.ts';
 import { delegate } from './delegate.ts';
 import { enumerateStage } from './enumerate.ts';
 import { floorStage } from './floor.ts';
 import { defragmentStage } from './greedy.ts';
-import { mendStage } from './mend.ts';
+import { mendLimitsStage, mendStage } from './mend.ts';
 import { packStage } from './pack.ts';
 import { poolBoundStage, regionBoundStage } from './program-bounds.ts';
 import { proofOf, proverFor } from './prover.ts';
@@ -24,6 +25,7 @@ const PROOF_WORTH = 0.02;
 /** The work limit decides only how far this list is followed, never what a stage does. */
 export const PHASES: readonly PipelinePhase[] = [
   // Construct a better plan than the greedy one, on the nodes that a first bound suggests.
+  { name: 'mend', share: SHARES.mendLimits, stage: mendLimitsStage },
   prove(SHARES.tinyProof),
   bound(1, SHARES.firstBound),
   { name: 'defragment', share: SHARES.defragment, stage: defragmentStage },
@@ -81,7 +83,7 @@ function bound(effort: number, share: PipelinePhase['share']): PipelinePhase {
 /** Repairs and costs of placement gain from the incumbent. Otherwise packing has failed, and the search starts over. */
 function searchStage(context: Context, state: State): Stage {
   const { problem } = context;
-  const isWarm = problem.repair || hasPlacementCosts(problem);
+  const isWarm = hasRepairs(problem) || hasPlacementCosts(problem);
   return delegate(context, state, {
     strategy: search,
     start: () => (isWarm ? searchFrom(problem, state.best) : search.start(problem)),

@@ -2,6 +2,7 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import { endStateOf, scoreOfEnd } from '../end-state.ts';
 import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
 import { hasFinalRules, isPreferred, rankOf, scoreOf, withinFinalRules } from '../objective.ts';
+import { penaltiesIn } from '../plan/money.ts';
 import { seedOf } from '../rng.ts';
 import type { Run } from '../run-strategy.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
@@ -48,7 +49,13 @@ export interface State {
   /** The lesser request whose turn it is, the work units paid for it, and its run. */
   floor?: { readonly index: number; readonly paid: number; readonly run?: Run | undefined } | undefined;
   /** What the phase `mend` visits next, its visits since the last gain, and the last level of faults that it mends. */
-  mended?: { readonly next: number; readonly idle: number; readonly depth: number };
+  mended?: {
+    readonly next: number;
+    readonly idle: number;
+    readonly depth: number;
+    /** With `repair`: the moves that only meet limits. A search that starts over starts from these. */
+    readonly repaired?: Schedule;
+  };
   /** What the phase `swap` has learned. */
   swaps?: SwapMemory | undefined;
   /** The pipeline on the problem without its final rules. */
@@ -152,8 +159,8 @@ export function gapOf(problem: Problem, { best, bounds, leastUnheld = Infinity }
 }
 
 /** The base of a relative gain or gap. Surcharges for unmet demands would dwarf it. */
-export function withoutSurcharges({ surcharge }: Problem, value: number): number {
-  return surcharge > 0 ? value % surcharge : value;
+export function withoutSurcharges(problem: Problem, value: number): number {
+  return value - penaltiesIn(problem, value);
 }
 
 /** Under final rules, a new choice of nodes seldom beats a fair plan for a large problem. Only that plan is improved. */

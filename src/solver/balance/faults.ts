@@ -1,13 +1,13 @@
 /** The objective of the option `rebalance`, kept up to date as replicas move, and its lower bounds. */
 
 import { FAULT, FAULTS } from '../../model/plan/objective.ts';
-import type { EvenSpread } from '../../model/problem/objective-terms.ts';
+import type { EvenSpread, MissedLimit } from '../../model/problem/objective-terms.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { memoized } from '../../model/values/memoized.ts';
-import { placedBy, shift } from '../communication.ts';
+import { shift } from '../communication.ts';
+import { MissedLimits, missedLimits } from '../missed-limits.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { sum } from '../sum.ts';
-import { type Limit, missedLimits } from './locality.ts';
 
 export function groupsOf({ groupStart }: Problem, workload: number): number[] {
   return Array.from(
@@ -75,12 +75,13 @@ function movesToEven(
 
 export class Faults {
   readonly #problem: Problem;
+  readonly #missed: MissedLimits;
   /** In the order of `FAULTS`. */
   readonly counts: number[] = FAULTS.map(() => 0);
   /** The limits that are missed at the start. */
-  readonly limits: readonly Limit[];
+  readonly limits: readonly MissedLimit[];
   /** [workload] */
-  readonly limitsOf: readonly Limit[][];
+  readonly limitsOf: readonly MissedLimit[][];
   readonly talliesOf: readonly Tally[][];
   /** Replicas by location. Kept up to date only for the workloads of `limits`. */
   readonly placed: readonly Map<number, number>[];
@@ -88,11 +89,11 @@ export class Faults {
   constructor(problem: Problem, schedule: Schedule = EMPTY_SCHEDULE) {
     this.#problem = problem;
     this.limits = missedLimits(problem);
-    this.placed = this.limits.length > 0 ? placedBy(problem, EMPTY_SCHEDULE) : [];
-    this.limitsOf = problem.workloadNames.map(() => []);
+    this.#missed = new MissedLimits(problem, this.limits);
+    this.placed = this.#missed.placed;
+    this.limitsOf = this.#missed.limitsOf;
     this.talliesOf = problem.workloadNames.map(() => []);
     this.counts[FAULT.missedLimits] = this.limits.length;
-    for (const limit of this.limits) for (const w of new Set(limit.workloads)) this.limitsOf[w].push(limit);
     for (const spread of problem.rebalance ?? []) {
       const tally = new Tally(problem, spread);
       this.counts[spread.fault] += tally.faults;
@@ -111,13 +112,8 @@ export class Faults {
       tally.add(target, count);
       this.counts[tally.spread.fault] += tally.faults - before;
     }
-    const limits = this.limitsOf[workload];
-    if (limits.length === 0 || location[source] === location[target]) return;
-    const missed = (): number => limits.filter(({ isMissed }) => isMissed(this.placed)).length;
-    const before = missed();
-    shift(this.placed[workload], location[source], -count);
-    shift(this.placed[workload], location[target], count);
-    this.counts[FAULT.missedLimits] += missed() - before;
+    this.#missed.shift(workload, location[source], location[target], count);
+    this.counts[FAULT.missedLimits] = this.#missed.missed.size;
   }
 }
 

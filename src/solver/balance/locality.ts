@@ -2,10 +2,7 @@
 import { delayCosts } from '../../model/problem/communication.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { TrafficCosts } from '../bill/traffic-costs.ts';
-import { placedBy, shift } from '../communication.ts';
-import { pathExcess } from '../path-latency.ts';
-import { statedLimits } from '../plan/calls.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { MissedLimits, missedLimits } from '../missed-limits.ts';
 import { sum } from '../sum.ts';
 import { Spread } from './spread.ts';
 
@@ -13,35 +10,6 @@ import { Spread } from './spread.ts';
 const MOST_BYTES = 2 ** 36;
 /** The cost of one missed limit. */
 export const MISSED_LIMIT = 4 * MOST_BYTES;
-
-type Placed = readonly Map<number, number>[];
-
-export interface Limit {
-  readonly workloads: readonly number[];
-  isMissed(placed: Placed): boolean;
-}
-
-/** The limits of calls and paths that are missed at the start. The rules keep all others met. */
-export function missedLimits(problem: Problem): Limit[] {
-  const limits = [
-    ...statedLimits(problem).map(
-      ({ from, to, excess }): Limit => ({ workloads: [from, to], isMissed: (placed) => excess(placed) > 0 }),
-    ),
-    ...problem.paths.map(
-      ({ workloads, limit }): Limit => ({
-        workloads,
-        isMissed: (placed) =>
-          pathExcess(
-            problem,
-            limit,
-            workloads.map((w) => new Set(placed[w].keys())),
-          ) > 0,
-      }),
-    ),
-  ];
-  const start = limits.length > 0 ? placedBy(problem, EMPTY_SCHEDULE) : [];
-  return limits.filter(({ isMissed }) => isMissed(start));
-}
 
 /** An evacuation's objective lacks the traffic charges. Without latencies, a charged link then counts as the longer one. */
 function withDistances(problem: Problem): Problem {
@@ -67,11 +35,7 @@ function shortestRoundTrip({ locations, roundTrip, longestRoundTrip }: Problem):
 export class Locality {
   readonly #location: Int32Array;
   readonly #bytes: TrafficCosts;
-  readonly #limitsOf: readonly Limit[][];
-  readonly #missed: Set<Limit>;
-  /** Kept up to date only for the workloads of `#limitsOf`. */
-  readonly #placed: Placed;
-  #limitsTested = 0;
+  readonly #limits: MissedLimits;
   /** No placement has a lower `total`. */
   readonly bound: number;
   readonly spread: Spread;
@@ -93,19 +57,15 @@ export class Locality {
         return shares * priceFor(stress, shares)(shortest);
       }),
     );
-    const limits = missedLimits(problem);
     this.#location = problem.location;
     this.#bytes = new TrafficCosts(problem, { ...costs, delay: costs }, schedule);
     this.#bytes.tabulate();
-    this.#placed = limits.length > 0 ? placedBy(problem, schedule) : [];
-    this.#missed = new Set(limits.filter(({ isMissed }) => isMissed(this.#placed)));
-    this.#limitsOf = Array.from(replicas, () => []);
-    for (const limit of limits) for (const w of limit.workloads) this.#limitsOf[w].push(limit);
+    this.#limits = new MissedLimits(problem, missedLimits(problem), schedule);
     this.spread = new Spread(problem, schedule, zone);
     this.partners = costs.callsOf.map((calls, w) =>
       [
         ...calls.flatMap((call) => [traffic[call].from, traffic[call].to]),
-        ...this.#limitsOf[w].flatMap(({ workloads }) => workloads),
+        ...this.#limits.limitsOf[w].flatMap(({ workloads }) => workloads),
       ].filter((other) => other !== w),
     );
   }
@@ -115,13 +75,13 @@ export class Locality {
   }
 
   get total(): number {
-    return this.#missed.size * MISSED_LIMIT + this.#bytes.total;
+    return this.#limits.missed.size * MISSED_LIMIT + this.#bytes.total;
   }
 
   /** The work units since the last call. */
   takeWork(): number {
-    const work = this.#bytes.takeEvaluations() / 32 + this.#limitsTested / 4;
-    this.#limitsTested = 0;
+    const work = this.#bytes.takeEvaluations() / 32 + this.#limits.tested / 4;
+    this.#limits.tested = 0;
     return work;
   }
 
@@ -131,27 +91,20 @@ export class Locality {
     this.spread.shift(workload, from, to);
     if (g === h) return;
     this.#bytes.shift(workload, g, h, 1);
-    this.#shiftLimits(workload, g, h);
+    this.#limits.shift(workload, g, h);
   }
 
   /** The change of `total` that `shift` would make. */
   difference(workload: number, from: number, to: number): number {
     const [g, h] = [this.#location[from], this.#location[to]];
     if (g === h) return 0;
-    this.#shiftLimits(workload, g, h);
-    const missed = this.#missed.size;
-    this.#shiftLimits(workload, h, g);
-    return (missed - this.#missed.size) * MISSED_LIMIT + this.#bytes.difference(workload, g, h);
-  }
-
-  #shiftLimits(workload: number, g: number, h: number): void {
-    const limits = this.#limitsOf[workload];
-    if (limits.length === 0) return;
-    shift(this.#placed[workload], g, -1);
-    shift(this.#placed[workload], h, 1);
-    this.#limitsTested += limits.length;
-    for (const limit of limits)
-      if (limit.isMissed(this.#placed)) this.#missed.add(limit);
-      else this.#missed.delete(limit);
+    this.#limits.shift(workload, g, h);
+    const missed = this.#limits.missed.size;
+    this.#limits.shift(workload, h, g);
+    return (missed - this.#limits.missed.size) * MISSED_LIMIT + this.#bytes.difference(workload, g, h);
   }
 }
+
+// Released from this module.
+export type { MissedLimit as Limit } from '../../model/problem/objective-terms.ts';
+export { missedLimits };

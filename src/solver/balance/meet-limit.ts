@@ -1,7 +1,8 @@
-/** The neighbourhoods of `rebalance` for a missed latency limit. It is met only once all replicas are near, so they move several. */
+/** The neighbourhoods of `rebalance` and `repair` for a missed latency limit. It is met only once all replicas are near, so they move several. */
+
+import type { MissedLimit } from '../../model/problem/objective-terms.ts';
 import type { Problem } from '../../model/problem.ts';
 import { better } from '../levels.ts';
-import type { Limit } from './locality.ts';
 import type { Mending } from './mending.ts';
 
 /** The locations that are tried as a meeting point, the full nodes per replica, and the rings of partners that come along. */
@@ -11,7 +12,7 @@ const MOST = { anchors: 12, fullNodes: 3, rings: 3 };
 type Send = (group: number, targets: readonly number[]) => boolean;
 
 /** Makes the best change that meets the limit. Those that disturb other workloads are the last resort. */
-export function meetLimit(mending: Mending, limit: Limit): void {
+export function meetLimit(mending: Mending, limit: MissedLimit): void {
   const { draft, faults } = mending;
   const { problem } = draft;
   if (!limit.isMissed(faults.placed)) return;
@@ -125,7 +126,7 @@ function gatherAtOnce(
 /** Where callers use their nearest callee, each location of late callers needs just one. */
 function serveCallers(
   mending: Mending,
-  { workloads: [caller, callee], isMissed }: Limit,
+  { workloads: [caller, callee], isMissed }: MissedLimit,
   send: Send,
 ): boolean {
   const { placed } = mending.faults;

@@ -10,6 +10,7 @@
  * All levels of the objective are combined into one integer, the weighted value (`Weights`). An iteration is one
  * branch.
  */
+
 import { isNetworked, type Problem, type Schedule } from '../../model/problem.ts';
 import { heuristicSchedule } from '../heuristic/heuristic.ts';
 import type { Engine } from '../highs.ts';
@@ -22,6 +23,7 @@ import {
   priceBound,
   trivialBounds,
 } from '../levels.ts';
+import { hasRepairs } from '../repair.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { search } from '../search/index.ts';
 import { isFeasible } from '../state/feasibility.ts';
@@ -54,9 +56,10 @@ const MAX_BIN_CELLS = 6000;
 
 /** Whether the strategy can search the problem. Otherwise it returns only its first plan and trivial bounds. */
 export function supports(problem: Problem): boolean {
-  const { movableReplicas, nodes, repair } = problem;
+  const { movableReplicas, nodes } = problem;
   // Patterns know only node prices: no preferences, communication, commitments, repair, paths or bandwidth.
-  if (hasPlacementCosts(problem) || problem.commitments || repair || isNetworked(problem)) return false;
+  if (hasPlacementCosts(problem) || problem.commitments || hasRepairs(problem) || isNetworked(problem))
+    return false;
   if (movableReplicas > MAX_MOVERS || movableReplicas * nodes > MAX_CELLS || !fitsDoubles(problem))
     return false;
   return movableReplicas * maxBins(problem) <= MAX_BIN_CELLS;

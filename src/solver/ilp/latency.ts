@@ -131,7 +131,7 @@ export function allowsNearest(
     within(problem, from, to, limit) || (known.length === 0 && from === start && callees.includes(to));
 }
 
-function within(problem: Problem, from: number, to: number, limit: number): boolean {
+export function within(problem: Problem, from: number, to: number, limit: number): boolean {
   const delay = problem.delay(from, to);
   return delay >= 0 && delay <= limit;
 }

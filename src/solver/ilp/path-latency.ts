@@ -10,7 +10,7 @@
  *
  * If s' is FORBIDDEN, the right side is 0.
  */
-import type { Problem } from '../../model/problem.ts';
+import type { PathLimit, Problem } from '../../model/problem.ts';
 import { type PathRule, pathRules } from '../path-latency.ts';
 import type { Draft } from './draft.ts';
 import { Population, type ReplicaClass } from './population.ts';
@@ -25,8 +25,19 @@ export function pathLatency(draft: Draft): void {
   for (const rule of pathRules(problem)) {
     const steps = rule.workloads.map((workload) => population.classes(workload, false)[0]);
     const root = automaton(draft, rule, steps, population);
-    for (let slot = first; slot <= moves.slots; slot++) addRows(draft, population, steps, root, slot);
+    for (let slot = first; slot <= moves.slots; slot++)
+      addRows(draft, population, steps, root, slot, (row) => draft.program.atMost(row, 0));
   }
+}
+
+/** Sums that are 1 where a chain of the final placement exceeds the stated limit, whether or not it did at the start. */
+export function lateChains(draft: Draft, population: Population, { workloads, limit }: PathLimit): Sum[] {
+  const steps = workloads.map((workload) => population.classes(workload, false)[0]);
+  const rule = { workloads, starts: workloads.map(() => new Set<number>()), allowed: limit };
+  const root = automaton(draft, rule, steps, population);
+  const late = root === FORBIDDEN ? [new Sum().addConstant(1)] : [];
+  addRows(draft, population, steps, root, draft.moves.slots, (row) => late.push(row));
+  return late;
 }
 
 /** The final states: every continuation is allowed, or none is. */
@@ -103,6 +114,7 @@ function addRows(
   steps: readonly ReplicaClass[],
   root: State,
   slot: number,
+  forbid: (isReached: Sum) => void,
 ): void {
   let reached = new Map<State, Sum>([[root, new Sum().addConstant(1)]]);
   for (const step of steps) {
@@ -115,7 +127,7 @@ function addRows(
           .addSum(population.hasOne(step, transition.places, slot), 1)
           .addConstant(-1);
         if (transition.state === FORBIDDEN) {
-          program.atMost(both, 0);
+          forbid(both);
           continue;
         }
         const column = columns.get(transition.state) ?? program.column(1);

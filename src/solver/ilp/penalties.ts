@@ -2,6 +2,7 @@
 
 import { finalUse } from './capacity.ts';
 import type { Draft } from './draft.ts';
+import { missedLimitsPrice } from './missed-limits.ts';
 import { addTaken } from './moves.ts';
 import { countStaying } from './preferences.ts';
 import { Sum } from './sum.ts';
@@ -24,13 +25,14 @@ export function stayPrice({ problem, program, moves }: Draft): Sum {
 
 /**
  * The penalty of the option `repair`: a surcharge per misplaced replica that stays, and per resource of a node that
- * stays overcommitted. The use of such a resource never exceeds that at the start, which gives the big-M.
+ * stays overcommitted. The use of such a resource never exceeds that at the start, which gives the big-M. Missed
+ * latency limits add their own.
  * @returns the penalty, in money units
  */
 export function repair(draft: Draft): Sum {
   const { problem, program } = draft;
   const violations = new Sum();
-  if (!problem.repair) return violations;
+  if (!problem.repair) return missedLimitsPrice(draft);
   const { misplaced, overfull } = problem.repair;
   for (const [group, rule] of misplaced.entries()) if (rule) violations.addSum(countStaying(draft, group), 1);
   for (const [cell, limit] of overfull) {
@@ -43,5 +45,5 @@ export function repair(draft: Draft): Sum {
       violations.add(column, 1);
     }
   }
-  return new Sum().addSum(violations, problem.surcharge);
+  return missedLimitsPrice(draft).addSum(violations, problem.surcharge);
 }

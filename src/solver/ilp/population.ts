@@ -28,9 +28,9 @@ export class Population {
   readonly #classes = new Map<string, ReplicaClass[]>();
   readonly #present = new Map<string, Sum>();
 
-  constructor(draft: Draft) {
+  constructor(draft: Draft, copies = draft.problem.latencyIn === 'copies' && !draft.relaxed) {
     this.#draft = draft;
-    this.#copies = draft.problem.latencyIn === 'copies' && !draft.relaxed;
+    this.#copies = copies;
   }
 
   /** The replicas of a workload as one class, or one class per start location. */

@@ -2,6 +2,7 @@
 
 import { type Communication, formatCommunication } from '../../model/network/communication.ts';
 import type { Plan } from '../../model/plan.ts';
+import type { MissedLimit } from '../../model/problem/objective-terms.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { bytesInFlight, placedCalls } from '../bill/call-costs.ts';
 import { placedBy } from '../communication.ts';
@@ -18,7 +19,7 @@ export function callsKept(problem: Problem, schedule: Schedule): Plan['calls'] {
   return { limited: limits.length, keptBefore: kept(EMPTY_SCHEDULE), keptAfter: kept(schedule) };
 }
 
-export interface StatedLimit {
+export interface StatedLimit extends Pick<MissedLimit, 'limit' | 'reach'> {
   readonly from: number;
   readonly to: number;
   /** As in `plainExcesses`. @param placed replicas per location, [workload] */
@@ -34,6 +35,8 @@ export function statedLimits(problem: Problem): StatedLimit[] {
       (call): StatedLimit => ({
         from: callFrom[call],
         to: callTo[call],
+        limit: problem.callLimit[call],
+        reach: problem.callNearest[call] ? 'nearest' : 'all',
         excess: (placed) => plainExcess(problem, call, placed),
       }),
     );
@@ -42,6 +45,7 @@ export function statedLimits(problem: Problem): StatedLimit[] {
     .map(
       (call): StatedLimit => ({
         ...call,
+        reach: 'local',
         excess: (placed) =>
           Math.max(0, latenessOf(problem, call, placed[call.from], placed[call.to]).worst - call.limit),
       }),

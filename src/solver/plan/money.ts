@@ -17,10 +17,15 @@ export function unmetIn({ surcharge }: Problem, price: number): number {
   return surcharge > 0 ? Math.floor(price / surcharge) : 0;
 }
 
+/** The penalties in the price of a `Score`, for unmet demands and for the limits that `repair` misses. */
+export function penaltiesIn({ surcharge, limitRepair }: Problem, price: number): number {
+  return surcharge > 0 ? price - (price % (limitRepair?.price ?? surcharge)) : 0;
+}
+
 /** The cost of nodes and commitments, from the price of a `Score`: without surcharges, and with the kept nodes. */
 export function billOf(problem: Problem, price: number): number {
-  const { bill, kept, surcharge, commitments, moneyUnit } = problem;
+  const { bill, kept, commitments, moneyUnit } = problem;
   const keptCost = bill.reduce((sum, amount, n) => (kept[n] ? sum + amount : sum), 0);
   const offset = commitments ? Number((commitments.fees - commitments.mostCovered) / moneyUnit) : 0;
-  return price - unmetIn(problem, price) * surcharge + keptCost + offset;
+  return price - penaltiesIn(problem, price) + keptCost + offset;
 }

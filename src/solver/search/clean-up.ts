@@ -1,12 +1,14 @@
 /** Clean-up passes that remove needless moves and slots from a plan. */
+
 import { better, hasPlacementCosts } from '../levels.ts';
+import { hasRepairs } from '../repair.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
 import { firstSlot } from './fit.ts';
 
 /** Cancels moves off nodes that stay in use, unless a rule or the objective needs them. */
 export function cancelNeedlessMoves(draft: ScheduleState): void {
-  const { groupNode, repair } = draft.problem;
-  const movesMayPay = repair !== undefined || hasPlacementCosts(draft.problem);
+  const { groupNode } = draft.problem;
+  const movesMayPay = hasRepairs(draft.problem) || hasPlacementCosts(draft.problem);
   for (const [group, target, slot, count] of [...draft.rows.all()]) {
     for (let i = 0; i < count && draft.hosted[groupNode[group]] > 0; i++) {
       const before = movesMayPay && draft.score();

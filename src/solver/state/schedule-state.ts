@@ -10,6 +10,7 @@ import { Faults } from '../balance/faults.ts';
 import { NodeBill } from '../bill/node-bill.ts';
 import { TrafficCosts } from '../bill/traffic-costs.ts';
 import type { Score } from '../levels.ts';
+import { type MissedLimits, missedPrice, unrepairedLimits } from '../missed-limits.ts';
 import { PodPreferenceCounts } from '../pod-preferences.ts';
 import { costOfPlaces } from '../preferences.ts';
 import { initialProgress } from '../progress.ts';
@@ -45,6 +46,7 @@ export class ScheduleState {
   readonly #communication: TrafficCosts | undefined;
   /** Violations that the option `repair` asks to fix and that remain. */
   #unrepaired: number;
+  readonly #limits: MissedLimits | undefined;
   /** Undefined without the option `rebalance`. */
   readonly faults: Faults | undefined;
   moves = 0;
@@ -80,6 +82,7 @@ export class ScheduleState {
     this.#podPreferences = pods.length > 0 ? new PodPreferenceCounts(problem, pods) : undefined;
     this.#communication = problem.communication && new TrafficCosts(problem, problem.communication);
     this.#unrepaired = problem.repair?.most ?? 0;
+    this.#limits = unrepairedLimits(problem);
     this.faults = problem.rebalance && new Faults(problem);
   }
 
@@ -97,7 +100,8 @@ export class ScheduleState {
   score(): Score {
     let slots = 0;
     for (let slot = 0; slot < this.last; slot++) if (this.#movesIn[slot] > 0) slots += 1;
-    const price = this.price + this.problem.surcharge * this.#unrepaired;
+    const price =
+      this.price + this.problem.surcharge * this.#unrepaired + missedPrice(this.problem, this.#limits);
     const preferences = this.#nodePreferences + (this.#podPreferences?.total ?? 0);
     const calls = this.#communication?.terms ?? { communication: 0 };
     const score = { price, preferences, ...calls, moves: this.moves, slots };
@@ -286,6 +290,7 @@ export class ScheduleState {
     this.#podPreferences?.change(group, target, count);
     this.#communication?.change(group, target, count);
     this.faults?.change(group, target, count);
+    this.#limits?.shift(workload, location[source], location[target], count);
     this.left[group] -= count;
     this.moves += count;
     this.#movesIn[slot - 1] += count;

@@ -143,13 +143,22 @@ export class GroupMoves {
         if (!groupMovable[group] && !ties.allows(tie, start, now, home, home)) return false;
         for (let other = first[group]; other < first[group + 1]; other++) {
           const there = assignment.locationOf(other);
-          if (ties.allows(tie, start, now, home, there)) continue;
-          if (there === now || !this.#follow(other, now, tie)) return false;
-          batch.push(other);
+          const mayStay = ties.allows(tie, start, now, home, there);
+          if (mayStay && !this.#isRepairing(tie, now, there)) continue;
+          if (there !== now && this.#follow(other, now, tie)) batch.push(other);
+          else if (!mayStay) return false;
         }
       }
     }
     return true;
+  }
+
+  /** Under `repair`, most moves also take along the partners that were too far away from the start. */
+  #isRepairing({ limit }: Tie, now: number, there: number): boolean {
+    const { problem, replicas } = this.#assignment;
+    return (
+      problem.limitRepair !== undefined && this.#sends % 3 > 0 && replicas.ties.distance(now, there) > limit
+    );
   }
 
   /** Sends a replica to a location within a limit of this one. A spread keeps siblings from all taking the nearest. */

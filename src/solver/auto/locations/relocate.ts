@@ -59,6 +59,7 @@ export function* relocate(packing: Packing, { cell, cells, isOpen }: Assignment)
     if (!cross(tied.filter(isCrossing))) cross(tied.filter((other) => !isNear(other, node[other])));
     yield tied.length + packing.takeWork();
   }
+  packing.keepMetLimits();
   // A second pass places those that had to wait for a sibling.
   for (let pass = 0; pass < 2; pass++)
     for (const replica of bySize) {
@@ -66,5 +67,6 @@ export function* relocate(packing: Packing, { cell, cells, isOpen }: Assignment)
       place(replica, (one, target) => packing.tryMove(one, target));
       yield 1 + packing.takeWork();
     }
+  packing.keepMetLimits();
   yield* changeNodes(packing, [], closed);
 }

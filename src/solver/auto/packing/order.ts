@@ -6,6 +6,7 @@ import {
   withoutLatencyLimits,
 } from '../../../model/problem.ts';
 import { rowsOf } from '../../schedule.ts';
+import { isFeasible } from '../../state/feasibility.ts';
 import { type ScheduleState, scheduleStateOf } from '../../state/schedule-state.ts';
 import type { Task } from '../../task.ts';
 import type { Packing } from './packing.ts';
@@ -22,11 +23,11 @@ export interface Ordered {
 export function* orderMoves(packing: Packing): Task<Ordered> {
   const { problem } = packing;
   if (problem.latencyIn !== 'end' || !hasLatencyLimits(problem)) return yield* orderUnder(problem, packing);
-  // The packing keeps the limits, so a schedule with all of its moves does too.
   const free = yield* orderUnder(withoutLatencyLimits(problem), packing);
-  if (free.stuck.length === 0) return free;
+  if (free.stuck.length === 0 && isFeasible(rulesOnly(problem), free.schedule)) return free;
   const strict = yield* orderUnder(problem, packing);
-  return strict.stuck.length === 0 ? strict : { ...strict, stuck: free.stuck };
+  // The other moves wait only because the limits tie them to these.
+  return strict.stuck.length * free.stuck.length === 0 ? strict : { ...strict, stuck: free.stuck };
 }
 
 function* orderUnder(problem: Problem, packing: Packing): Task<Ordered> {

@@ -1,6 +1,8 @@
+import type { MissedLimit } from '../../../model/problem/objective-terms.ts';
 import { mayArrive, type Problem, type Schedule } from '../../../model/problem.ts';
 import { NodeBill } from '../../bill/node-bill.ts';
 import { TrafficCosts } from '../../bill/traffic-costs.ts';
+import { type MissedLimits, missedPrice, unrepairedLimits } from '../../missed-limits.ts';
 import { PodPreferenceCounts } from '../../pod-preferences.ts';
 import { initialProgress } from '../../progress.ts';
 import type { Rng } from '../../rng.ts';
@@ -68,6 +70,9 @@ export class Packing {
   #placeCosts = 0;
   readonly #pods: PodPreferenceCounts | undefined;
   readonly communication: TrafficCosts | undefined;
+  readonly #limits: MissedLimits | undefined;
+  /** The limits of `repair` that single moves may leave missed. No annealing is rewarded for more, or it would overload nodes. */
+  #excused = new Set<MissedLimit>();
   readonly #position: Int32Array;
   /** Replica, node, witness target and slot before each move; or −1, node, whether it was open, 0. */
   readonly #journal: number[] = [];
@@ -97,6 +102,7 @@ export class Packing {
     this.#bill = new NodeBill(problem, this.hosted);
     this.#pods = problem.preferences && new PodPreferenceCounts(problem, problem.preferences.pods);
     this.communication = problem.communication && new TrafficCosts(problem, problem.communication);
+    this.#limits = unrepairedLimits(problem);
     const next = replicas.first.slice();
     for (const [group, target, slot, count] of rowsOf(start)) {
       for (let i = 0; i < count; i++) {
@@ -106,11 +112,23 @@ export class Packing {
       }
     }
     for (const [node, count] of this.hosted.entries()) this.open.set(node, count > 0);
+    this.keepMetLimits();
+  }
+
+  /** Makes single moves keep the limits that `repair` has met so far. */
+  keepMetLimits(): void {
+    this.#excused = new Set(this.#limits?.missed);
   }
 
   /** The objective without slots, up to a constant. */
   get value(): number {
-    return this.#bill.total + this.#placeCosts + this.options.alpha * this.budgets.moves + this.couplingCost;
+    return (
+      this.#bill.total +
+      this.#placeCosts +
+      this.options.alpha * this.budgets.moves +
+      this.couplingCost +
+      missedPrice(this.problem, this.#limits)
+    );
   }
 
   /** The part of the value that depends on several replicas at once. */
@@ -190,7 +208,7 @@ export class Packing {
     const home = this.replicas.home[replica];
     const slots = this.open.has(home) ? this.options.slots : this.problem.maxSlots;
     this.evaluations += 3;
-    if (!this.#mayArrive(replica, target, slots)) return false;
+    if (!this.#mayArrive(replica, target, slots) || this.#missesLimit(replica, target)) return false;
     const known = witness.target[replica];
     const slot = witness.slot[replica];
     if (!witness.tryMove(replica, target, slot > 0 ? Math.max(slot, this.options.slots) : slots))
@@ -269,6 +287,22 @@ export class Packing {
     return this.problem.reserve?.spareable[node] === 1 && this.open.has(node);
   }
 
+  #missesLimit(replica: number, target: number): boolean {
+    const limits = this.#limits;
+    if (!limits) return false;
+    const workload = this.replicas.workload[replica];
+    const [from, to] = [this.problem.location[this.node[replica]], this.problem.location[target]];
+    if (from === to) return false;
+    const kept = limits.limitsOf[workload].filter(
+      (limit) => !this.#excused.has(limit) && !limits.missed.has(limit),
+    );
+    limits.shift(workload, from, to);
+    const isMissed = kept.some((limit) => limits.missed.has(limit));
+    limits.shift(workload, to, from);
+    this.evaluations += 10 * limits.limitsOf[workload].length;
+    return isMissed;
+  }
+
   #mayArrive(replica: number, target: number, slots: number): boolean {
     const { problem, replicas } = this;
     const group = replicas.group[replica];
@@ -293,6 +327,11 @@ export class Packing {
     removeAt((source === home ? this.stayers : this.visitors)[source], this.#position, replica);
     this.#position[replica] = (target === home ? this.stayers : this.visitors)[target].push(replica) - 1;
     this.node[replica] = target;
+    this.#limits?.shift(
+      this.replicas.workload[replica],
+      this.problem.location[source],
+      this.problem.location[target],
+    );
     this.#count(replica, source, -1);
     this.#count(replica, target, 1);
     this.evaluations += this.#pods ? 40 : this.communication ? 15 : 5;
