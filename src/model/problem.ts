@@ -3,7 +3,7 @@ import type { OpenablePool } from './options/openable.ts';
 import type { LatencyMode, ResolvedOptions } from './options.ts';
 import type { Links } from './problem/bandwidth.ts';
 import type { Commitments } from './problem/commitments.ts';
-import type { SideRules } from './problem/forms.ts';
+import type { DomainRule, SideRules } from './problem/forms.ts';
 import type {
   Communication,
   EvenSpread,
@@ -188,6 +188,8 @@ export interface Problem extends SideRules, Links {
   readonly gap?: { readonly most: number; readonly bound?: number } | undefined;
   /** 1 for the nodes of `openable`, [node]. Only `auto` has it. */
   readonly isNew?: Uint8Array | undefined;
+  /** Set where a spread depends on which pools a plan uses (`src/solver/unopened-domains.ts`). */
+  readonly unopened?: UnopenedDomains | undefined;
   /** Only `auto` has them. */
   readonly lesser?: readonly LesserRequest[] | undefined;
   /**
@@ -195,6 +197,13 @@ export interface Problem extends SideRules, Links {
    * optimize for it; the other engines only add it to a plan's price.
    */
   readonly stayPrice?: { readonly workload: number; readonly price: number } | undefined;
+}
+
+export interface UnopenedDomains {
+  /** The domain rules that hold in every plan. */
+  readonly certainRules: readonly DomainRule[];
+  /** The options without the pools that add a domain to the other rules. */
+  readonly narrowed: ResolvedOptions;
 }
 
 /** The same request with less allowed. Its plans are plans of the whole request too. */

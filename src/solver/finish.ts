@@ -1,4 +1,5 @@
 /** What happens between a strategy's last step and its plan: the rules that strategies ignore, and the phase `balance`. */
+
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
@@ -6,6 +7,7 @@ import type { Snapshot } from '../model/snapshot.ts';
 import { earlierMovesIn } from './auto/resume.ts';
 import { BalancePhase, type BalanceState } from './balance/balance.ts';
 import { worthwhile } from './minimum-saving.ts';
+import { narrowedIfNeeded } from './narrowed-request.ts';
 import { completed } from './room/complete.ts';
 import { provesOwnCost, SHORT_STEP } from './run-strategy.ts';
 import { programNotes, shortfallWarnings } from './shortfall.ts';
@@ -20,6 +22,8 @@ export interface Finished {
   readonly problem: Problem;
   readonly outcome: Outcome;
   readonly warnings: readonly Warning[];
+  /** The options that the plan echoes, if they have fewer pools than the request. */
+  readonly narrowed?: ResolvedOptions;
 }
 
 export class Finish {
@@ -28,14 +32,15 @@ export class Finish {
   readonly #workLimit: number;
 
   constructor(
-    {
-      canonical,
+    request: { canonical: Snapshot; resolved: ResolvedOptions; problem: Problem; strategy?: Strategy },
+    found: Outcome,
+  ) {
+    const { canonical, strategy } = request;
+    const {
       resolved,
       problem: whole,
-      strategy,
-    }: { canonical: Snapshot; resolved: ResolvedOptions; problem: Problem; strategy?: Strategy },
-    given: Outcome,
-  ) {
+      outcome: given,
+    } = narrowedIfNeeded(canonical, { ...request, outcome: found });
     const problem = withTypesOf(whole, given.schedule);
     const run = atLimit(given, resolved);
     const isClose =
@@ -50,6 +55,7 @@ export class Finish {
     const isOpen = outcome.proved && strategy && !provesOwnCost(whole, strategy, outcome.schedule);
     this.#unbalanced = {
       problem,
+      ...(resolved !== request.resolved && { narrowed: resolved }),
       outcome: isOpen
         ? { ...outcome, proved: false, stoppedBy: run.proved ? 'strategy-end' : run.stoppedBy }
         : outcome,

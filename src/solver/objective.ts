@@ -129,6 +129,8 @@ export function boundsWithFinalRules(
   problem: Problem,
   { best, bounds, proved }: Pick<StepResult, 'best' | 'bounds' | 'proved'>,
 ): number[] {
+  // Such a strategy also counts the domains of pools that a plan need not open.
+  if (problem.unopened) return trivialBounds(problem);
   if (!hasFinalRules(problem) || bounds.length === 1 || (proved && spareNodes(problem, best)?.length === 0))
     return bounds;
   return [bounds[0], ...trivialBounds(problem).slice(1)];

@@ -104,7 +104,7 @@ function mayNothingMove({ movableReplicas, maxMoves, maxSlots }: Problem): boole
 /** Judges the plan of a strategy that ignores the reserve and pending pods by its end state, and cuts it down. */
 export function byEndState(problem: Problem, step: StepResult, before?: Run): StepResult {
   const isDictated = problem.target !== undefined || step.missing !== undefined;
-  if (!problem.reserve && (isDictated || !keepsRoom(problem))) return step;
+  if (!problem.reserve && !problem.unopened && (isDictated || !keepsRoom(problem))) return step;
   const { schedule: part } = (isDictated ? withinReserve : withinFinalRules)(problem, step.best);
   const found = part !== step.best && before && isPreferred(problem, before.best, part) ? before.best : part;
   // The empty nodes that a plan needs can cost more than it saves.

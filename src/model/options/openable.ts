@@ -30,6 +30,16 @@ export function openedIn(
   };
 }
 
+/** The options with only some of their pools. */
+export function withPools<Options extends { openable?: OpenablePool[] | undefined }>(
+  options: Options,
+  isKept: (pool: OpenablePool) => boolean,
+): Options {
+  const { openable: all = [], ...others } = options;
+  const openable = all.filter(isKept);
+  return openable.length > 0 ? { ...options, openable } : (others as Options);
+}
+
 /** Whether the pools have too many nodes to list them all. */
 export function isCatalog(pools: readonly OpenablePool[]): boolean {
   return pools.reduce((sum, { count }) => sum + count, 0) > LIMITS.nodes;

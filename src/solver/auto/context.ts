@@ -55,7 +55,11 @@ export class Context {
 
   /** Undefined where there is no location search. */
   get cells(): Cells | undefined {
-    this.#cells ??= { value: cellsOf(this.model.fleet) };
+    const { fleet } = this.model;
+    // The model lacks the spreads that no bound may assume.
+    this.#cells ??= {
+      value: cellsOf({ ...fleet, problem: { ...fleet.problem, domainRules: this.problem.domainRules } }),
+    };
     return this.#cells.value;
   }
 

@@ -25,7 +25,7 @@ export function* enumerateStage({ problem, replicas }: Context, state: State): T
   // Later levels are about the plans that are best in the first.
   const values = levelsOf(problem, scoreOf(problem, state.best));
   const isReached = problem.rebalance ? isProved(values, least) : least[0] === values[0];
-  raiseBounds(state, isReached ? least : least.fill(0, 1));
+  if (!problem.unopened) raiseBounds(state, isReached ? least : least.fill(0, 1));
   state.isProverDone = true;
   return { isLast: true };
 }

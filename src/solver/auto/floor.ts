@@ -2,31 +2,28 @@
  * The phase `floor`. Allowing more must never cost more, so this solves each lesser request exactly as it would be
  * solved alone, unless a bound shows that its plan cannot win.
  */
+import { poolNameOf } from '../../model/options/openable.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { LesserRequest, Problem, Schedule } from '../../model/problem.ts';
 import { levelsOf } from '../levels.ts';
-import { scoreOf } from '../objective.ts';
+import { type NamedMove, namedMoves, scheduleIn } from '../named-moves.ts';
+import { isPreferred, scoreOf } from '../objective.ts';
 import { isOver, nextStep } from '../run-strategy.ts';
-import { rowsOf, toSchedule } from '../schedule.ts';
+import { rowsOf } from '../schedule.ts';
 import { isFeasible } from '../state/feasibility.ts';
 import type { Strategy } from '../strategy.ts';
 import type { Task } from '../task.ts';
+import { withCertainRules } from '../unopened-domains.ts';
 import type { Context, StageEnd } from './context.ts';
 import { selectAmongCases } from './selection/branch-and-bound.ts';
-import { offer, type State } from './state.ts';
+import { bestOf, offer, type State } from './state.ts';
 import { selectionWork } from './target.ts';
 import { FINAL_RULES } from './tuning.ts';
 
-/** The result of a request. Its moves name a group by its workload and its position there, which any request shares. */
+/** The result of a request. */
 interface Solved {
   readonly work: number;
-  readonly moves: readonly (readonly [
-    workload: number,
-    group: number,
-    target: string,
-    slot: number,
-    count: number,
-  ])[];
+  readonly moves: readonly NamedMove[];
 }
 
 /** Work units of a stage. They are charged in advance, so a run that is near its limit prepares no other problem. */
@@ -48,12 +45,8 @@ export function remember(
   remembered.set(strategy, new Map(known.slice(-MOST_REMEMBERED)));
 }
 
-function solvedBy({ groupWorkload, groupStart, nodeNames }: Problem, best: Schedule, work: number): Solved {
-  const moves = Array.from(rowsOf(best), ([group, target, slot, count]) => {
-    const workload = groupWorkload[group];
-    return [workload, group - groupStart[workload], nodeNames[target], slot, count] as const;
-  });
-  return { work, moves };
+function solvedBy(problem: Problem, best: Schedule, work: number): Solved {
+  return { work, moves: namedMoves(problem, best) };
 }
 
 /** Pays for one slice of a lesser request's search, and offers its plan after the last. */
@@ -79,14 +72,23 @@ export async function* floorStage(context: Context, state: State): AsyncGenerato
     state.floor = { index, paid: until, run };
     return { isLast: false };
   }
-  const nodes = new Map(problem.nodeNames.map((name, node) => [name, node]));
-  const rows = solved.moves.map(([workload, group, target, slot, count]) => {
-    return [problem.groupStart[workload] + group, nodes.get(target) ?? -1, slot, count] as const;
-  });
-  // Of a large catalogue, the other problem may list nodes that this one does not.
-  const schedule = toSchedule(rows.every(([, target]) => target >= 0) ? rows : []);
-  if (isFeasible(problem, schedule)) yield* offer(problem, state, schedule);
+  const schedule = scheduleIn(problem, solved.moves);
+  if (schedule && isFeasible(problem, schedule)) yield* offer(problem, state, schedule);
+  else if (
+    schedule &&
+    addsNoDomain(problem, schedule) &&
+    isPreferred(problem, schedule, bestOf(problem, state))
+  )
+    state.narrowed = schedule;
   return end;
+}
+
+/** Whether the plan of a lesser request is valid without the pools that add a domain to a spread. */
+function addsNoDomain(problem: Problem, schedule: Schedule): boolean {
+  const { unopened, isNew, nodeNames } = problem;
+  if (!unopened || !isFeasible(withCertainRules(problem), schedule)) return false;
+  const pools = new Set(unopened.narrowed.openable?.map(({ name }) => name));
+  return [...rowsOf(schedule)].every(([, node]) => !isNew?.[node] || pools.has(poolNameOf(nodeNames[node])));
 }
 
 /** Asks this problem's master, which costs less than preparing the other problem. */
@@ -96,7 +98,7 @@ function* mayWin(
   { closed, staying }: LesserRequest,
 ): Task<boolean> {
   const { columns, columnOf } = model.fleet;
-  const [value] = levelsOf(problem, scoreOf(problem, state.best));
+  const [value] = levelsOf(problem, scoreOf(problem, bestOf(problem, state)));
   const nodes = new Float64Array(columns.length);
   const needed = staying.map((node) => columnOf[node]).filter((column) => column >= 0);
   for (const column of needed) nodes[column] = 1;

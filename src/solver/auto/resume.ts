@@ -23,7 +23,7 @@ import { removeOverload } from './packing/node-search.ts';
 import { changeNodes } from './packing/open-close.ts';
 import type { Packing } from './packing/packing.ts';
 import { replicasOf } from './packing/replicas.ts';
-import { offer, type State, withoutSurcharges } from './state.ts';
+import { bestOf, offer, type State, withoutSurcharges } from './state.ts';
 import { Adjustment } from './swaps/adjustment.ts';
 import { Fleets } from './swaps/fleets.ts';
 import { swapWork } from './swaps/swap-stage.ts';
@@ -203,7 +203,9 @@ function earlierSlots(problem: Problem): GroupMove[][] {
 }
 
 /** The plan to return: the repaired earlier one, unless the best is clearly better. */
-export function chosenPlan(problem: Problem, { best, kept, shortSearch }: State): Schedule {
+export function chosenPlan(problem: Problem, state: State): Schedule {
+  const { kept, shortSearch } = state;
+  const best = bestOf(problem, state);
   if (!kept) return best;
   const [found, repaired] = [best, kept].map((one) => rankOf(problem, endStateOf(problem, one)));
   const [value, before] = [found, repaired].map((score) => levelsOf(problem, score)[0]);

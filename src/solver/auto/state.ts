@@ -42,6 +42,8 @@ export interface State {
   prospects?: readonly Prospect[] | undefined;
   /** With the option `from`: the earlier plan after its repair. */
   kept?: Schedule;
+  /** A plan that is valid only without the pools that add a domain to a spread, so no search can start from it. */
+  narrowed?: Schedule;
   /** The work units of the short search that this plan is compared with. 0 for a full search or none. */
   shortSearch?: number;
   /** Moves onto a choice of nodes with too many types. They are not packed, and only suggest the types to keep. */
@@ -146,6 +148,11 @@ export function* offer(problem: Problem, state: State, schedule: Schedule): Task
     state.leastUnheld = Math.min(value, state.leastUnheld ?? value);
   }
   if (isPreferred(problem, allowed, state.best)) state.best = allowed;
+}
+
+/** The best plan that has been found. */
+export function bestOf(problem: Problem, { best, narrowed }: State): Schedule {
+  return narrowed && isPreferred(problem, narrowed, best) ? narrowed : best;
 }
 
 export function raiseBounds(state: State, bounds: readonly number[]): void {

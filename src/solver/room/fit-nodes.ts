@@ -57,7 +57,11 @@ export function fitNodes(
       if (better(problem, score, scoreOf(problem, best))) offer();
       return true;
     });
-  return { schedule: best, bound: isComplete && !problem.unlisted ? bound : 0, work: layout.work };
+  return {
+    schedule: best,
+    bound: isComplete && !problem.unlisted && !problem.unopened ? bound : 0,
+    work: layout.work,
+  };
 }
 
 /** A replica's requests, each as a share of what all replicas request. */

@@ -64,5 +64,8 @@ export function proveSmallPlan(
     assign(0);
     return true;
   });
-  return { ...(isComplete && !problem.unlisted && { bounds: levelsOf(problem, least) }), work: layout.work };
+  return {
+    ...(isComplete && !problem.unlisted && !problem.unopened && { bounds: levelsOf(problem, least) }),
+    work: layout.work,
+  };
 }

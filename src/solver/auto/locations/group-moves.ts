@@ -40,7 +40,9 @@ export class GroupMoves {
     const batch = [first];
     this.#sent[first] = ++this.#sends;
     this.#layout = this.#sends % 2 === 0 ? new Map([[from, location]]) : undefined;
-    for (const replica of batch) if (!this.#pullPartners(replica, batch)) return false;
+    for (const replica of batch)
+      for (const tie of replicas.ties.of(replicas.workload[replica]))
+        if (!this.#pullPartners(replica, tie, batch)) return false;
     return batch.length === 1 || this.#mayCross(batch);
   }
 
@@ -129,25 +131,23 @@ export class GroupMoves {
   }
 
   /** Sends the partners that are now too far from the replica after it, and adds them to the batch. */
-  #pullPartners(replica: number, batch: number[]): boolean {
+  #pullPartners(replica: number, tie: Tie, batch: number[]): boolean {
     const assignment = this.#assignment;
     const now = assignment.locationOf(replica);
     const { replicas, problem } = assignment;
     const { groupStart, groupMovable, groupNode, location } = problem;
     const { ties, first } = replicas;
     const start = location[replicas.home[replica]];
-    for (const tie of ties.of(replicas.workload[replica])) {
-      assignment.steps += 1;
-      for (let group = groupStart[tie.partner]; group < groupStart[tie.partner + 1]; group++) {
-        const home = location[groupNode[group]];
-        if (!groupMovable[group] && !ties.allows(tie, start, now, home, home)) return false;
-        for (let other = first[group]; other < first[group + 1]; other++) {
-          const there = assignment.locationOf(other);
-          const mayStay = ties.allows(tie, start, now, home, there);
-          if (mayStay && !this.#isRepairing(tie, now, there)) continue;
-          if (there !== now && this.#follow(other, now, tie)) batch.push(other);
-          else if (!mayStay) return false;
-        }
+    assignment.steps += 1;
+    for (let group = groupStart[tie.partner]; group < groupStart[tie.partner + 1]; group++) {
+      const home = location[groupNode[group]];
+      if (!groupMovable[group] && !ties.allows(tie, start, now, home, home)) return false;
+      for (let other = first[group]; other < first[group + 1]; other++) {
+        const there = assignment.locationOf(other);
+        const mayStay = ties.allows(tie, start, now, home, there);
+        if (mayStay && !this.#isRepairing(tie, now, there)) continue;
+        if (there !== now && this.#follow(other, now, tie)) batch.push(other);
+        else if (!mayStay) return false;
       }
     }
     return true;

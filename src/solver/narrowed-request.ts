@@ -1,0 +1,38 @@
+/** Released checkers count the zones of all pools that a plan echoes. So a plan that needs it echoes fewer. */
+import type { ResolvedOptions } from '../model/options.ts';
+import type { Problem } from '../model/problem.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { catalogProblem } from './auto/selection/catalog.ts';
+import { isProved, levelsOf } from './levels.ts';
+import { namedMoves, scheduleIn } from './named-moves.ts';
+import { scoreOf } from './objective.ts';
+import { billOf, moneyUnits } from './plan/money.ts';
+import { EMPTY_SCHEDULE } from './schedule.ts';
+import { isFeasible } from './state/feasibility.ts';
+import type { Outcome } from './strategy.ts';
+
+interface Result {
+  readonly resolved: ResolvedOptions;
+  readonly problem: Problem;
+  readonly outcome: Outcome;
+}
+
+/** The result in terms of the request under which its schedule is valid. The bound stays that of the whole request. */
+export function narrowedIfNeeded(canonical: Snapshot, given: Result): Result {
+  const { problem: whole, outcome } = given;
+  if (!whole.unopened || !whole.lesser || isFeasible(whole, outcome.schedule)) return given;
+  const resolved = { ...whole.unopened.narrowed, workLimit: given.resolved.workLimit };
+  const listed = catalogProblem(canonical, resolved);
+  // With `unlisted`, no search of the remaining nodes counts as a proof.
+  const problem = { ...listed, unlisted: listed.unlisted ?? new Int32Array(listed.nodes) };
+  const schedule = scheduleIn(problem, namedMoves(whole, outcome.schedule)) ?? EMPTY_SCHEDULE;
+  const least = moneyUnits(whole, billOf(whole, Math.ceil(outcome.bounds[0]))) / problem.moneyUnit;
+  const values = levelsOf(problem, scoreOf(problem, schedule));
+  const bounds = values.map((_, level) => (level === 0 ? Number(least) - billOf(problem, 0) : 0));
+  const stoppedBy = outcome.proved ? 'strategy-end' : outcome.stoppedBy;
+  return {
+    resolved,
+    problem,
+    outcome: { ...outcome, schedule, bounds, stoppedBy, proved: isProved(values, bounds) },
+  };
+}
