@@ -8,12 +8,13 @@ import { largerSnapshot } from '../test/generate/larger-snapshot.ts';
 import { mixedOptions, mixedSnapshot } from '../test/generate/mixed-question.ts';
 import { routedRequest } from '../test/generate/routing.ts';
 import { tinySnapshot } from '../test/generate/tiny-snapshot.ts';
+import { solveCold } from '../test/solver/cold-start.ts';
 import { onThreads, range } from './on-threads.ts';
 
 /**
  * `npm run test:fuzz [-- FIRST COUNT]`: runs all strategies on generated snapshots with all rules mixed. The
  * checker must accept every plan. The default is 300 seeds from 0, or 10,000 with RESTOW_LONG. Odd seeds give
- * tiny snapshots, even ones larger. `ilp` solves every fifth tiny one, and `exact` all tiny ones and every
+ * tiny snapshots, even ones larger. `ilp` solves every fifth tiny one from a cold start, and `exact` all tiny ones and every
  * fourth larger one. Two seeds in seven add pending pods, the reserve, commitments, cards and group limits, and one
  * in eleven has local routing.
  */
@@ -84,7 +85,7 @@ async function fuzz(seed: number): Promise<Result> {
     if (strategy === 'ilp' && seed % ILP_EVERY !== 1) continue;
     if (strategy === 'exact' && seed % 2 === 0 && seed % EXACT_EVERY > 0) continue;
     const question = { ...options, strategy, workLimit: WORK_LIMIT };
-    const { plan, rejected } = await solve(snapshot, question, engine, 'fuzz');
+    const { plan, rejected } = await solveCold(snapshot, question, engine, 'fuzz');
     if (rejected.length > 0) result.rejected.push(`${strategy}: ${rejected[0].message}`);
     if (raisesBill(plan)) result.rejected.push(`${strategy}: raises the bill`);
     result.plans += 1;

@@ -1,4 +1,4 @@
-# Runs the suites of .ci/run as parallel jobs. This workflow is linted, and has not run yet.
+# This workflow is linted, and has not run yet.
 name: Pull request
 on: pull_request
 permissions:
@@ -7,25 +7,5 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  suites:
-    name: ${{ matrix.group }}
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    # .ci/run installs Debian's packages, and the network tests create namespaces.
-    container: { image: "node:24-bookworm", options: --privileged --init }
-    strategy:
-      fail-fast: false
-      matrix:
-        group: [unit, properties, solver, service, clients, user, cluster]
-    steps:
-      - uses: actions/checkout@v4
-        with: { persist-credentials: false, fetch-depth: 0 }
-      - uses: actions/setup-go@v5
-        with: { go-version: stable, cache: false }
-      - uses: mamba-org/setup-micromamba@v2
-      - name: Install Python's tools
-        run: apt-get update && apt-get install -y --no-install-recommends python3-pip python3-venv
-      - name: Test
-        env:
-          GROUP: ${{ matrix.group }}
-        run: git config --global --add safe.directory "$PWD" && bash .ci/run "group:$GROUP"
+  test:
+    uses: ./.github/workflows/suites.yml

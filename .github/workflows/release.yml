@@ -1,14 +1,20 @@
-# Publishes a version when its tag is pushed: the image and the chart to the repository's registry, and the
+# Publishes a version when its tag is pushed and the long tests pass: the image and the chart to the repository's registry, and the
 # packages with their list of bundled dependencies as a release. This workflow is linted, and has not run yet.
 name: Release
 on:
   push:
     tags: ["v[0-9]+.[0-9]+.[0-9]+"]
 permissions:
-  contents: write
-  packages: write
+  contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/suites.yml
+    with: { long: true }
   release:
+    needs: test
+    permissions:
+      contents: write
+      packages: write
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:
@@ -29,8 +35,8 @@ jobs:
           grep -Fx "appVersion: $version" charts/restow/Chart.yaml
           echo "VERSION=$version" >> "$GITHUB_ENV"
           echo "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_ENV"
-      - name: Test
-        run: npm ci && npm run check && npm test && npm run test:properties
+      - name: Install
+        run: npm ci
       - name: Build the packages and the chart
         run: |
           npm run client:package -- --homepage "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \

@@ -6,6 +6,7 @@ import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
+import { solveCold } from './cold-start.ts';
 import { noEngine } from './planned.ts';
 
 const isLong = process.env['RESTOW_LONG'] === '1';
@@ -29,7 +30,7 @@ async function outcomes(seeds: readonly number[], options: Options, keepsCalls =
   const found: Outcomes = { rejected: [], costlier: [], saving: [], inSeveralSlots: [], cost: new Map() };
   for (const seed of seeds) {
     const snapshot = largerSnapshot(seed);
-    const { plan, rejected } = await solve(
+    const { plan, rejected } = await solveCold(
       keepsCalls ? snapshot : { ...snapshot, calls: [] },
       {
         latencyIn: LATENCY_MODES[seed % LATENCY_MODES.length],
