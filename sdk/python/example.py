@@ -5,6 +5,7 @@ from restow import Restow
 
 dump, prices = (Path(path).read_bytes() for path in sys.argv[1:])
 plan = Restow().plan_files({"dump": dump, "prices": prices}, scores=True)
-print(f"Saves {plan.cost.saved} {plan.cost.currency} per hour")
+assert plan.bill and plan.bill.whole
+print(f"Saves {plan.bill.whole.saved} {plan.cost.currency} per hour")
 for each in plan.scores.replicas if plan.scores else []:
     print(each.replica, each.nodes[0].node, each.nodes[0].score)

@@ -1,4 +1,5 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
+import { DOCS_SCRIPT } from './docs-script.ts';
 import { PROBLEM_CODES, problemKind } from './http/problem.ts';
 import type { AppEnv } from './openapi/operation.ts';
 import type { Service } from './service.ts';
@@ -31,26 +32,6 @@ const PAGE = `<!doctype html>
 <script src="/docs/start.js"></script>
 </body>
 </html>
-`;
-
-/**
- * `validatorUrl: null` keeps Swagger UI from sending the document to an outside validator. Readers also see the
- * parameters and forms that the document keeps from generators.
- */
-const START = `fetch('/openapi.json').then((response) => response.json()).then((spec) => {
-  for (const operation of Object.values(spec.paths).flatMap(Object.values)) {
-    operation.parameters?.push(...(operation['x-parameters'] ?? []));
-    if (operation['x-form']) operation.requestBody.content['multipart/form-data'] = { schema: operation['x-form'] };
-  }
-  SwaggerUIBundle({
-    spec,
-    dom_id: '#swagger-ui',
-    deepLinking: true,
-    docExpansion: 'list',
-    defaultModelsExpandDepth: 0,
-    validatorUrl: null,
-  });
-});
 `;
 
 const PROBLEMS_PAGE = `<!doctype html>
@@ -89,7 +70,7 @@ export function docs(app: OpenAPIHono<AppEnv>, { assets }: Pick<Service, 'assets
     return served(await page.text(), 'text/html; charset=utf-8');
   });
   app.get('/docs', () => served(PAGE, 'text/html; charset=utf-8'));
-  app.get('/docs/start.js', () => served(START, 'text/javascript; charset=utf-8'));
+  app.get('/docs/start.js', () => served(DOCS_SCRIPT, 'text/javascript; charset=utf-8'));
   app.get('/docs/problems', () => served(PROBLEMS_PAGE, 'text/html; charset=utf-8'));
   app.get('/docs/problems.css', () => served(PROBLEMS_STYLE, 'text/css; charset=utf-8'));
   app.on('GET', ['/swagger-ui/:file', '/web/:file'], async (context) => {

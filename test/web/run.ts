@@ -1,8 +1,10 @@
 /** `npm run test:web [-- TEXT]`: drives Chromium against real servers: one in local mode, one with keys, and one with sign-in. */
+
 import assert from 'node:assert/strict';
 import { launch } from './browser.ts';
 import { calls } from './calls.ts';
 import { failures } from './failures.ts';
+import { firstUse } from './first-use.ts';
 import { cleanUp, company, local, team } from './harness.ts';
 import { issuer } from './issuer.ts';
 import { planning } from './planning.ts';
@@ -11,7 +13,14 @@ import { approvals } from './team.ts';
 
 const browser = await launch();
 const tally = { passed: 0, failed: 0 };
-for (const [name, run] of Object.entries({ ...planning, ...calls, ...failures, ...approvals, ...signIns })) {
+for (const [name, run] of Object.entries({
+  ...planning,
+  ...firstUse,
+  ...calls,
+  ...failures,
+  ...approvals,
+  ...signIns,
+})) {
   if (!new RegExp(process.argv[2] ?? '').test(name)) continue;
   const context = await browser.newContext({ reducedMotion: 'reduce' });
   // Only ends a hang.

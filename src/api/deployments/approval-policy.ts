@@ -16,7 +16,7 @@ const ApprovalPolicy = z
       .boolean()
       .describe('Whether plans within these limits are approved as soon as they are ready.'),
     minimumSaving: Money.optional().describe(
-      'Minimum hourly saving. Without it, plans that raise the bill are approved too, such as those for a missed target.',
+      'Minimum hourly saving, as in `bill.saved`: nodes that are already empty do not count. Without it, plans that raise the bill are approved too, such as those for a missed target.',
     ),
     maxMoves: z
       .int()

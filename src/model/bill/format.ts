@@ -78,7 +78,7 @@ export const Bill = z
   .strictObject({
     before: Amount,
     after: Amount,
-    saved: Amount,
+    saved: Amount.describe('What the moves save, without the nodes that are already empty.'),
     savedPercent: Amount.describe('Rounded down to 2 decimals.'),
     nodes: BeforeAndAfter.describe('Prices of the nodes in use, less what commitments cover.'),
     commitments: BeforeAndAfter.optional().describe('Fees of the commitments.'),
@@ -90,7 +90,7 @@ export const Bill = z
     whole: z
       .strictObject({
         before: Amount.describe('All that is paid today, with every empty node that is billed.'),
-        saved: Amount.describe('That amount less `after`.'),
+        saved: Amount.describe('The saving that reports state: that amount less `after`.'),
       })
       .meta({
         id: 'WholeBill',

@@ -26,7 +26,9 @@ export const MinimumSaving = z
         examples: ['0.5', '5%'],
       })
       .optional()
-      .describe('Minimum hourly saving of the whole plan, on the bill.'),
+      .describe(
+        'Minimum hourly saving of the plan, as in `bill.saved`. Nodes that are already empty do not count.',
+      ),
     perMove: Money.optional().describe('Minimum hourly saving per move.'),
   })
   .meta({

@@ -94,12 +94,7 @@ function Picture({
         ({ label }, i) =>
           label &&
           edges[i].label.split('\n').map((text, row, { length }) => (
-            <text
-              key={text}
-              class="label"
-              x={label.x}
-              y={label.y + 4 + LINE_HEIGHT * (row - (length - 1) / 2)}
-            >
+            <text key={text} class="label" x={label.x} y={label.y - 7 - LINE_HEIGHT * (length - 1 - row)}>
               {text}
             </text>
           )),

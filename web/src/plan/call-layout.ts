@@ -29,7 +29,8 @@ function curve(points: readonly Point[]): string {
 
 function labelSize(label: string): Size {
   const lengths = label.split('\n').map(({ length }) => length);
-  return { width: 6.2 * Math.max(...lengths), height: LINE_HEIGHT * lengths.length };
+  // The line runs through the middle of this box, and the text fills its upper half.
+  return { width: 6.2 * Math.max(...lengths), height: (label ? 2 : 1) * LINE_HEIGHT * lengths.length };
 }
 
 export function inLayers(edges: readonly DrawnEdge[]): Drawing {

@@ -13,6 +13,7 @@ import { useQuery } from '../api/use-query.ts';
 import { download, downloadPlan } from '../ui/download.ts';
 import type { PanelExtras } from './node-panel.tsx';
 import { PlanView } from './plan-view.tsx';
+import { Scores } from './scores.tsx';
 import type { StepsProps } from './steps.tsx';
 import type { SummaryProps } from './summary.tsx';
 
@@ -109,6 +110,7 @@ export function LivePlan({
       report={report}
       explain={explain}
       actions={actions}
+      scores={<Scores job={job} />}
       summary={{ ...summary, isLoading: whole.isLoading }}
       steps={{
         onPlan: onStep,

@@ -38,7 +38,8 @@ export function NodeTile({ node, step, isCompact, isSelected, isTabStop, isEstim
         total(load, k),
       ].map((requested) => Math.round((100 * requested) / capacity));
       const style = `--before:${before}%;--running:${running}%;--old:${old}%;--all:${all}%`;
-      return { name, style, text: before === all ? `${all}%` : `${before} → ${all}%` };
+      const look = all > 100 ? 'bar overfull' : 'bar';
+      return { name, look, style, text: before === all ? `${all}%` : `${before} → ${all}%` };
     });
     const price =
       node.pricePerHour === undefined
@@ -64,7 +65,7 @@ export function NodeTile({ node, step, isCompact, isSelected, isTabStop, isEstim
         tabIndex={isTabStop ? 0 : -1}
       >
         {isCompact ? (
-          bars.map(({ name, style }) => <i key={name} class="bar" style={style} />)
+          bars.map(({ name, look, style }) => <i key={name} class={look} style={style} />)
         ) : (
           <>
             <span class="identity">
@@ -75,10 +76,10 @@ export function NodeTile({ node, step, isCompact, isSelected, isTabStop, isEstim
               </span>
             </span>
             <span class="meters">
-              {bars.map(({ name, style, text }) => (
+              {bars.map(({ name, look, style, text }) => (
                 <span key={name}>
                   {name}
-                  <i class="bar" style={style} />
+                  <i class={look} style={style} />
                   <span>{text}</span>
                 </span>
               ))}

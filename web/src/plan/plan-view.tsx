@@ -33,10 +33,12 @@ export function PlanView({
   children,
   steps,
   summary,
+  scores,
   ...extras
 }: PanelExtras & {
   steps?: StepsProps;
   summary?: SummaryProps;
+  scores?: ComponentChildren;
   report: Report;
   children?: ComponentChildren;
 }): JSX.Element {
@@ -157,6 +159,7 @@ export function PlanView({
                 mode === 'surge' ? 'none' : <span class="badge warn">stops first</span>,
             }}
           />
+          {scores}
         </Card>
       )}
       <div class="columns">

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { billOf, isItemized } from '../../../src/model/bill/statement.ts';
+import { billOf, isItemized, wholeBillOf } from '../../../src/model/bill/statement.ts';
 import { money } from '../../../src/model/decimal.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { counted } from '../../../src/model/values/counted.ts';
@@ -8,10 +8,10 @@ import { type Point, StepChart } from '../ui/chart.tsx';
 import { Card, Table } from '../ui/parts.tsx';
 
 /** A plan without a curve can still be stopped after any slot. */
-function partsOf({ savingCurve, slots, bill, objective }: Plan): { moves: number; cost: string }[] {
+function partsOf({ savingCurve, slots, bill }: Plan): { moves: number; cost: string }[] {
   if (savingCurve?.length) return savingCurve.map(({ moves, cost, bill = cost }) => ({ moves, cost: bill }));
   // Slots state node prices only.
-  if (isItemized(bill)) return [{ moves: objective.moves, cost: bill.after }];
+  if (isItemized(bill)) return [];
   let moves = 0;
   return slots.map((slot) => {
     moves += slot.moves.length;
@@ -21,8 +21,14 @@ function partsOf({ savingCurve, slots, bill, objective }: Plan): { moves: number
 
 export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
   const { currency } = plan.cost;
-  const { before } = billOf(plan);
-  const parts = partsOf(plan);
+  const { before, after } = wholeBillOf(plan);
+  const all = plan.objective.moves;
+  // Nodes that are already empty go without a move.
+  const parts = [
+    { moves: 0, cost: billOf(plan).before },
+    ...partsOf(plan).filter(({ moves }) => moves > 0 && moves < all),
+    { moves: all, cost: after },
+  ];
   const points = parts.map(
     ({ moves, cost }): Point => [moves, (Number(before) - Number(cost)) * HOURS_PER_MONTH],
   );
@@ -30,7 +36,8 @@ export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
     <Card title="Saving by number of moves" hint={`${currency} per month that a part of this plan saves.`}>
       <StepChart
         label="Saving by number of moves"
-        series={[[[0, 0], ...points]]}
+        series={[points]}
+        fromZero
         formatX={(moves) => counted(moves, 'moves')}
       />
       <details>

@@ -31,7 +31,8 @@ export function StepChart({ label, series, formatX, fromZero }: Props): JSX.Elem
   const [svg, width] = useWidth<SVGSVGElement>();
   const [xs, ys] = [0, 1].map((axis) => series.flat().map((point) => point[axis]));
   const [start, end] = [Math.min(...xs), Math.max(...xs)];
-  const levels = ticks(fromZero ? 0 : Math.min(...ys), Math.max(...ys));
+  const range = fromZero ? [0, ...ys] : ys;
+  const levels = ticks(Math.min(...range), Math.max(...range));
   const x = (value: number): number => LEFT + ((value - start) / (end - start || 1)) * (width - LEFT - 8);
   const y = (value: number): number =>
     BOTTOM - ((value - levels[0]) / (levels[levels.length - 1] - levels[0])) * (BOTTOM - TOP);

@@ -60,7 +60,9 @@ export function Scroller({ label, children }: Parent & { label: string }): JSX.E
 /** The first items of a long list, and the button that shows more. */
 function useFirst<T>(items: readonly T[], initial: number): [T[], ComponentChildren] {
   const [count, setCount] = useState(initial);
-  const more = items.length > count && (
+  // The button would take the room of a single further item.
+  if (items.length <= count + 1) return [[...items], undefined];
+  const more = (
     <button type="button" class="link" onClick={() => setCount(count * 2 + 200)}>
       Show more ({items.length - count} left)
     </button>

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { audit, button, type Cases, example, local, region, see, tile, upload } from './harness.ts';
+
+export const firstUse: Cases = {
+  async "the chart ends at the headline's saving, and overfull nodes and scores show"(page) {
+    const shop = example('shop/snapshot');
+    shop.nodes.push({ ...shop.nodes[0], name: 'idle', pricePerHour: 0.8 });
+    Object.assign(shop.workloads[3], { requests: { cpu: 5 }, movable: false });
+    await upload(page, 'shop.json', shop);
+    await see(region(page, 'Summary'), /Save 876 USD/);
+    const points = await region(page, 'Saving by number of moves').locator('circle').allTextContents();
+    assert.deepEqual([points[0], points.at(-1)], ['0 moves: 584', '2 moves: 876']);
+    assert.deepEqual(
+      [await tile(page, 'dub-1').locator('.overfull').count(), await page.locator('.bar.overfull').count()],
+      [1, 1],
+    );
+    await page.getByText('Placement scores').click();
+    await see(region(page, 'Moves'), /fra-1 \(100\)/);
+    await audit(page, 'scores');
+  },
+
+  async "the API reference opens a plan's request at its body, which can be sent"(page) {
+    await page.goto(`${local.url}/docs#/plans/createPlan`);
+    const operation = page.locator('#operations-plans-createPlan');
+    await see(operation.locator('.opblock-section-request-body'), /dublin.*maxLatencyMicroseconds/s);
+    assert.equal(await operation.locator('tr[data-param-in=query]').count(), 2);
+    assert.match((await operation.locator('details').textContent()) ?? '', /maxMoves: \w/);
+    assert.doesNotMatch(await operation.innerText(), /x-parameters|x-form/);
+    await button(page, 'Try it out').click();
+    await button(page, 'Execute').click();
+    await see(operation.locator('.live-responses-table'), /"saved": "0.4"/);
+  },
+};
