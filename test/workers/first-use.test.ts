@@ -79,3 +79,17 @@ describe('the part "network"', () => {
     expect((await refused.json<{ detail: string }>()).detail).toContain('did you mean latency?');
   });
 });
+
+test.each(['', '# nothing yet', '{}'])('the network part %j gives a warning', async (network) => {
+  const { warnings } = await ROUTES['plans'](asForm({ dump: JSON.stringify(dump), network }));
+  expect(warnings).toContainEqual(
+    expect.objectContaining({ message: expect.stringContaining('"network" is empty') }),
+  );
+});
+
+test.each([
+  [asJson({ ...rounded.snapshot, options: {} }), '{"snapshot": …, "options": …}'],
+  [asJson(rounded.snapshot, 'drain=a,b'), '{"nodes": ["a", "b"]}'],
+])('misplaced option %# is answered with its right form', async (sent, form) => {
+  expect((await (await send('POST', 'plans', sent)).json<{ detail: string }>()).detail).toContain(form);
+});

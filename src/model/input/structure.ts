@@ -91,6 +91,8 @@ const SYNONYMS = new Map([
 
 /** Names the valid fields, and suggests the nearest one that `object` lacks. */
 export function unknownFieldText(key: string, fields: readonly string[], object: object): string {
+  if (key === 'options' && fields.includes('workloads') && fields.includes('latency'))
+    return 'unknown field; options go beside the snapshot, as in {"snapshot": …, "options": …}';
   const lacking = fields.filter((name) => !Object.hasOwn(object, name));
   const meant = lacking.find((name) => SYNONYMS.get(name)?.includes(key)) ?? nearestName(key, lacking);
   if (meant && fields.length > MOST_LISTED) return `unknown field (did you mean ${meant}?)`;
