@@ -3,6 +3,7 @@ import type { Plan } from '../plan.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { boundTo, statedHolds, withoutEarlierHolds } from './holds/stated.ts';
 import { type IndexedSnapshot, indexSnapshot } from './indexed-snapshot.ts';
+import { type MeasuredMemory, measuredMemory } from './measured-memory.ts';
 import { replay } from './replay.ts';
 import { idleNodes, Scenarios, spareNodes, type Within } from './reserve-scenarios.ts';
 
@@ -11,6 +12,8 @@ export interface ResilienceCount {
   readonly total: number;
   /** The names of those that fail, sorted. */
   readonly failing: readonly string[];
+  /** How many of them fail only by measured memory. */
+  readonly ofMemory?: number;
 }
 
 /** The events that a placement can absorb, by the tests of the rule `reserve`. */
@@ -34,12 +37,37 @@ export function resilienceOf(
   const spare = spareNodes(indexed, options, plan);
   const holds = statedHolds(indexed, plan.holds?.workloads);
   const patched = withoutEarlierHolds(indexed, (w) => holds.has(w));
-  const before = new Scenarios(withoutEarlierHolds(indexed), options, [], idleNodes(indexed, options));
-  const after = new Scenarios(patched, options, replay(indexed, plan), spare, plan.reserve?.witnesses);
+  const moves = replay(indexed, plan);
+  const before = (memory?: MeasuredMemory): Resilience =>
+    measure(
+      indexed,
+      new Scenarios(withoutEarlierHolds(indexed), options, [], idleNodes(indexed, options), [], memory),
+      percent,
+    );
+  const after = (memory?: MeasuredMemory): Resilience =>
+    measure(
+      indexed,
+      new Scenarios(patched, options, moves, spare, plan.reserve?.witnesses, memory),
+      percent,
+      (w) => boundTo(holds, w),
+    );
   return {
-    before: measure(indexed, before, percent),
-    after: measure(indexed, after, percent, (w) => boundTo(holds, w)),
+    before: withMemory(before, measuredMemory(indexed, [])),
+    after: withMemory(after, measuredMemory(indexed, moves)),
   };
+}
+
+function withMemory(
+  test: (memory?: MeasuredMemory) => Resilience,
+  memory: MeasuredMemory | undefined,
+): Resilience {
+  if (!memory) return test();
+  const [requested, used] = [test(), test(memory)];
+  const joined = (part: keyof Resilience): ResilienceCount => {
+    const failing = [...new Set([...requested[part].failing, ...used[part].failing])].sort();
+    return { total: used[part].total, failing, ofMemory: failing.length - requested[part].failing.length };
+  };
+  return { rollouts: joined('rollouts'), nodeLoss: joined('nodeLoss'), scaleUp: joined('scaleUp') };
 }
 
 function measure(

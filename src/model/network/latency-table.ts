@@ -1,5 +1,8 @@
 import type { Snapshot } from '../snapshot.ts';
 
+/** Up to this round trip, locations are near each other, as the zones of one region are. */
+export const NEAR_MICROSECONDS = 2000;
+
 /**
  * Latency between locations as the snapshot states it: 0 within a location unless given; a pair given one way holds
  * both ways when `symmetric` (the default) and the other way is not given; anything else is unknown.

@@ -76,7 +76,8 @@ export function localRollouts(
   residents: readonly (readonly Pod[])[],
   isLenient: boolean,
 ): Scenario[] {
-  const { reserve, location, demand, resources } = problem;
+  const { reserve, location, resources } = problem;
+  const demand = reserve.demand ?? problem.demand;
   if (!reserve.local?.length) return [];
   const { templates } = podsOf(problem);
   const placed = templates.map((): number[] => []);

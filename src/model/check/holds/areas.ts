@@ -2,13 +2,11 @@
  * How wide a hold may be. Two locations are in one area of a workload if none of its limits tells them apart: they are
  * within each limit of each other, and of the same other locations. So no move inside an area breaks a call's limit.
  */
+import { NEAR_MICROSECONDS } from '../../network/latency-table.ts';
 import { isComplianceLabel } from '../../scheduling/compliance.ts';
 import { memoized } from '../../values/memoized.ts';
 import type { IndexedSnapshot } from '../indexed-snapshot.ts';
 import type { Network } from '../network.ts';
-
-/** Up to this round trip, locations are near each other, as the zones of one region are. */
-export const NEAR_MICROSECONDS = 2000;
 
 /** More locations than this are taken for hosts, each of which is its own area. */
 const MOST_LOCATIONS = 256;

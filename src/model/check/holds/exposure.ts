@@ -1,5 +1,6 @@
 /** What rollouts can undo of a plan: limits that it meets, and the cost and speed of its calls. */
 import { hourlyCharge } from '../../bill/tariff.ts';
+import { NEAR_MICROSECONDS } from '../../network/latency-table.ts';
 import { memoized } from '../../values/memoized.ts';
 import type { CallFacts } from '../call-facts.ts';
 import { callerLatency } from '../latency-excess.ts';
@@ -8,7 +9,6 @@ import { meanOf } from '../network-effects.ts';
 import type { Placement } from '../placements.ts';
 import type { Counts } from '../routing.ts';
 import { worstChains } from '../worst-chain.ts';
-import { NEAR_MICROSECONDS } from './areas.ts';
 import type { Drift } from './drift.ts';
 
 /** A rise of the traffic charges is notable from this share of the bill. */

@@ -1,17 +1,19 @@
 /** Part of rule reserve, with `holdLocations`: room for a workload's rollout within its hold. */
 
+import { NEAR_MICROSECONDS } from '../../network/latency-table.ts';
 import type { HeldWorkload } from '../../plan/holds.ts';
 import { isComplianceLabel } from '../../scheduling/compliance.ts';
 import { holdIn } from '../../scheduling/holds.ts';
 import { untolerated } from '../../scheduling/node-selection.ts';
 import { memoized } from '../../values/memoized.ts';
 import type { IndexedSnapshot } from '../indexed-snapshot.ts';
+import type { MeasuredMemory } from '../measured-memory.ts';
 import { choosesNode } from '../node-affinity.ts';
 import type { Replay } from '../replay.ts';
 import { type ReserveOptions, Scenarios } from '../reserve-scenarios.ts';
 import { SimulatedScheduler } from '../simulated-scheduler.ts';
 import { reachesVolumes } from '../volume-node-affinity.ts';
-import { type Locations, NEAR_MICROSECONDS } from './areas.ts';
+import type { Locations } from './areas.ts';
 import { Releases, type Rollout } from './releases.ts';
 
 /** Whether a patch may hold the workload: a controller replaces its pods, and none is pinned or must restart to move. */
@@ -61,7 +63,13 @@ export class LocalRoom {
   readonly #targets: ReadonlyMap<number, readonly number[]>;
   readonly #autoscaled: ReadonlyMap<number, readonly number[]>;
 
-  constructor(indexed: IndexedSnapshot, options: ReserveOptions, replay: Replay, spare: ReadonlySet<string>) {
+  constructor(
+    indexed: IndexedSnapshot,
+    options: ReserveOptions,
+    replay: Replay,
+    spare: ReadonlySet<string>,
+    memory?: MeasuredMemory,
+  ) {
     const { nodes, network } = indexed;
     const staying = spare.union(new Set(options.keep?.nodes));
     const locationOf = (node: number): number => network.of[node];
@@ -71,6 +79,7 @@ export class LocalRoom {
       replay,
       (node) => staying.has(nodes[node].name),
       new Set(options.drain?.nodes),
+      memory,
     );
     this.#scenarios = new Scenarios(indexed, options, replay, spare);
     this.#rolling = new Set(this.#scenarios.rolling);

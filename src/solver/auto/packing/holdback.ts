@@ -49,7 +49,7 @@ export class Holdback {
     this.#mostEvicting = this.#needed.map((_, at) => this.#limit(at));
     const { replicas, options } = packing;
     for (const [replica, home] of options.evictions === 'none' ? [] : replicas.home.entries())
-      for (let k = 0; k < problem.requested; k++)
+      for (let k = 0; k < problem.requested + problem.peaks; k++)
         this.#mostEvicting[home * problem.resources + k] +=
           EVICTED_SHARE * replicas.amounts[replicas.unmoved[replica] + k];
   }
@@ -66,7 +66,8 @@ export class Holdback {
     for (const node of simulation.nodes.slice(emptiest))
       if (this.#packing.open.has(node))
         for (let at = node * resources; at < (node + 1) * resources; at++)
-          if (at % resources < this.#problem.requested) simulation.free[at] = 0;
+          if (at % resources < this.#problem.requested || at % resources === this.#problem.reserve.measured)
+            simulation.free[at] = 0;
     simulation.sortNodes();
     for (const scenario of simulation.scenarios()) {
       // A node that holds room back will host less than it does now.
@@ -193,7 +194,8 @@ export class Holdback {
 
   /** Prefers a node that already holds room back, then the one that lacks least, then the one that can free most. */
   #widen({ nodes, free, taken }: Simulation, pod: Pod, allows: (node: number) => boolean): number {
-    const { resources, demand } = this.#problem;
+    const { resources, reserve } = this.#problem;
+    const demand = reserve.demand ?? this.#problem.demand;
     const { weight } = podsOf(this.#problem);
     const row = pod.workload * resources;
     const costOn = (node: number): number => {
@@ -239,7 +241,8 @@ export class Holdback {
   }
 
   #record(bound: readonly (readonly [Pod, number])[]): void {
-    const { resources, demand } = this.#problem;
+    const { resources, reserve } = this.#problem;
+    const demand = reserve.demand ?? this.#problem.demand;
     const held = bound.filter(([, node]) => this.#holders.has(node));
     for (const [node, pods] of Map.groupBy(held, ([, target]) => target))
       for (let k = 0, at = node * resources; k < resources; k++, at++) {

@@ -31,7 +31,9 @@ export function reserveCuts(fleet: Fleet): ScopeRows {
   if (!hasReserve(problem)) return { cuts: [], afterLoss: [] };
   const { resources, reserve, demand } = problem;
   const available = schedulerCapacity(problem);
-  const pooled = problem.resourceNames.slice(0, problem.requested).flatMap((_, k): Inequality[] => {
+  const pooled = problem.resourceNames.flatMap((_, k): Inequality[] => {
+    // Measured memory bounds the nodes only if every new pod needs it.
+    if (k >= problem.requested && (k !== reserve.measured || reserve.demand)) return [];
     let least = 0;
     for (const { residents } of columns)
       for (const { group, count } of residents) least += count * leastRequest(problem, group, k);
