@@ -46,6 +46,8 @@ export interface RoomNetwork {
   readonly calls: readonly Traffic[];
   readonly callsOf: ReadonlyMap<number, readonly Traffic[]>;
   readonly zoneOfLocation: Int32Array;
+  /** The zones that a label names, each with whether another one is near enough to share a service with it. */
+  readonly labelledZones: ReadonlyMap<number, boolean>;
   /** Of a byte in flight, in 10⁻¹² of the currency per hour. */
   readonly communicationPrice: bigint;
 }

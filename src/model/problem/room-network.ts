@@ -1,7 +1,9 @@
 import { money } from '../decimal.ts';
+import { latencyTable, locationOf, NEAR_MICROSECONDS } from '../network/latency-table.ts';
 import { routeUnder, zonesOfLocations } from '../network/routes.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { resourceUnits } from '../quantity.ts';
+import { ZONE } from '../scheduling/pod-selection.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import { locationsOf } from './latency.ts';
 import type { RoomNetwork } from './room-form.ts';
@@ -9,10 +11,11 @@ import type { Traffic } from './traffic.ts';
 
 /** @param indices of the workloads that run or are pending, by name */
 export function roomNetwork(
-  { nodes, workloads, calls: stated = [] }: Snapshot,
+  snapshot: Snapshot,
   indices: ReadonlyMap<string, number>,
   { communicationPrice = '0' }: ResolvedOptions,
 ): RoomNetwork {
+  const { nodes, workloads, calls: stated = [] } = snapshot;
   const routes = new Map(workloads.map((each) => [workloadKey(each), routeUnder(each.routing)]));
   const calls = stated.flatMap(({ reach, stress = 0, ...ends }): Traffic[] => {
     const [from, to] = [indices.get(refKey(ends.from)), indices.get(refKey(ends.to))];
@@ -29,5 +32,11 @@ export function roomNetwork(
   const { names } = locationsOf(nodes);
   const numbers = new Map(names.map((name, index) => [zones.get(name), index]));
   const zoneOfLocation = Int32Array.from(names, (name) => numbers.get(zones.get(name)) as number);
-  return { calls, callsOf, zoneOfLocation, communicationPrice: money(communicationPrice) };
+  const table = latencyTable(snapshot);
+  const labelled = nodes.filter(({ labels }) => labels?.[ZONE] !== undefined).map(locationOf);
+  const samples = [...new Map(labelled.map((name) => [numbers.get(zones.get(name)) as number, name]))];
+  const hasNeighbour = (name: string): boolean =>
+    samples.some(([, other]) => other !== name && (table.get(name, other) ?? 0) <= NEAR_MICROSECONDS);
+  const labelledZones = new Map(samples.map(([zone, name]) => [zone, hasNeighbour(name)]));
+  return { calls, callsOf, zoneOfLocation, labelledZones, communicationPrice: money(communicationPrice) };
 }

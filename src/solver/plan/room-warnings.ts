@@ -1,4 +1,4 @@
-/** The warnings about pending pods that a plan leaves waiting, or places on one node. */
+/** The warnings about pending pods that a plan leaves waiting, or places on one node or in one zone. */
 
 import type { ResolvedOptions } from '../../model/options.ts';
 import type { Warning } from '../../model/plan.ts';
@@ -26,7 +26,21 @@ export function lateWarnings(late: Placed['late'] = new Map()): Warning[] {
   );
 }
 
-export function soleNodeWarnings(layout: Placed['layout']): Warning[] {
+export function gatheredWarnings(layout: Placed['layout']): Warning[] {
+  return [...soleNodeWarnings(layout), ...soleZoneWarnings(layout)];
+}
+
+function soleZoneWarnings(layout: Placed['layout']): Warning[] {
+  const gathered = [...new Set(layout?.places.map(({ pod }) => pod))].filter(
+    (pod) => !pod.isSurge && layout?.spread.isInOneZone(pod) && layout.spread.soleNode(pod) === undefined,
+  );
+  if (gathered.length === 0) return [];
+  const workloads = gathered.map(({ name }) => name).sort();
+  const message = `All replicas of ${named(workloads)} share one zone, because the search found no near second zone at the same cost. To require one, add a topology spread constraint.`;
+  return [workloadsWarning('one-location', workloads, message)];
+}
+
+function soleNodeWarnings(layout: Placed['layout']): Warning[] {
   const gathered = layout?.places.filter(
     ({ pod }) => !pod.isSurge && layout.spread.soleNode(pod) !== undefined,
   );
