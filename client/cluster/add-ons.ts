@@ -1,6 +1,7 @@
 import { type JsonRecord, recordAt, recordsIn } from '../../src/input/record.ts';
 import { NODE_POOL } from '../../src/kubernetes/groups/node-pool.ts';
-import { ApiError } from './api-error.ts';
+import { withTargetTypes } from '../../src/kubernetes/input/add-ons.ts';
+import { ApiError, throwUnless } from './api-error.ts';
 import type { Collected } from './collect.ts';
 import type { Kube } from './kube.ts';
 
@@ -66,6 +67,19 @@ export async function collectAddOns(kube: Kube, collected: Collected, warn: Warn
   ];
 }
 
-export function collectServices(kube: Kube, warn: Warn): Promise<JsonRecord[]> {
-  return listOptional(kube, ['v1', 'Service'], 'Every declared port is assumed to serve requests', warn);
+export async function collectServices(kube: Kube, warn: Warn): Promise<JsonRecord[]> {
+  const without = 'Every declared port is assumed to serve requests';
+  return withBindings(kube, await listOptional(kube, ['v1', 'Service'], without, warn));
+}
+
+/** Adds what TargetGroupBindings say of the Services. The permission to list them is optional, so its lack is no fault. */
+export async function withBindings<Service extends object>(
+  kube: Kube,
+  services: readonly Service[],
+): Promise<Service[]> {
+  if (!services.some((service) => recordAt(service, 'spec')['selector'])) return [...services];
+  const list = await kube
+    .get<JsonRecord>('/apis/elbv2.k8s.aws/v1beta1/targetgroupbindings')
+    .catch(throwUnless(403, 404));
+  return withTargetTypes(services, recordsIn(list?.['items']));
 }

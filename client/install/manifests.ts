@@ -39,6 +39,11 @@ const PLANNER: Rule[] = [...Map.groupBy(Object.entries(KINDS), ([, { group }]) =
 /** Selectors tell whether an adopted copy gets traffic. */
 const SERVICES: Rule[] = [{ apiGroups: [''], resources: ['services'], verbs: ['list'] }];
 
+/** Which Services have an AWS load balancer that sends to pods. Only the chart's `awsLoadBalancers.enabled` binds it. */
+const LOAD_BALANCERS: Rule[] = [
+  { apiGroups: ['elbv2.k8s.aws'], resources: ['targetgroupbindings'], verbs: ['list'] },
+];
+
 /** Sizes, limits and budgets of node groups, and the room that autoscalers and rollouts need. */
 const NODE_GROUPS: Rule[] = [
   {
@@ -195,6 +200,7 @@ const ROLES = {
   ),
   'node-groups': role('restow-node-groups', NODE_GROUPS),
   usage: role('restow-usage', USAGE),
+  'load-balancers': role('restow-load-balancers', LOAD_BALANCERS),
   executor: role('restow-executor', [...COORDINATOR, ...MOVER]),
   coordinator: role('restow-coordinator', COORDINATOR),
   mover: role('restow-mover', MOVER),

@@ -1,6 +1,6 @@
 import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
-import { isService } from '../kubernetes/input/add-ons.ts';
+import { isService, withTargetTypes } from '../kubernetes/input/add-ons.ts';
 import { type Kind, type Kinds, kindNamed } from '../kubernetes/input/kinds.ts';
 import { describesNodeGroups } from '../kubernetes/input/prune.ts';
 import { isUsageObject, type UsageKind } from '../kubernetes/input/usage-objects.ts';
@@ -25,7 +25,10 @@ export class ObjectIndex {
     const items = recordsIn(recordAt(list)['items']);
     this.groups = items.filter(describesNodeGroups);
     this.usageObjects = items.filter(isUsageObject);
-    this.services = items.filter(isService);
+    this.services = withTargetTypes(
+      items.filter(isService),
+      items.filter(({ kind }) => kind === 'TargetGroupBinding'),
+    );
     this.#byKind = Map.groupBy(items, ({ apiVersion, kind }) => kindNamed(String(apiVersion), String(kind)));
     for (const kind of ['Pod', 'ReplicaSet', 'Deployment'] as const)
       for (const object of this.all(kind)) {

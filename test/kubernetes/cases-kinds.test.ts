@@ -120,7 +120,7 @@ describe('a single-node claim', () => {
       ...two.filter(({ kind }) => kind !== 'PersistentVolumeClaim'),
       zoned(['ReadWriteMany'])[0],
     ];
-    expect((await moves(shared)).toSorted()).toEqual(['shop/api-0 n1>n2', 'shop/web-0 n1>n2']);
+    expect((await moves(shared, ALLOWED)).toSorted()).toEqual(['shop/api-0 n1>n2', 'shop/web-0 n1>n2']);
   });
 
   test('pins a replica that shares it with an unmanaged pod', async () => {

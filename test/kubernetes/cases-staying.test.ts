@@ -92,7 +92,7 @@ describe('a pod stays', () => {
       'volume-other',
       'an old kind of volume',
       withSpec({ volumes: [{ name: 'v', iscsi: {} }] }),
-      withSpec({ volumes: [{ name: 'v', nfs: {} }] }),
+      withSpec({ volumes: [{ name: 'v', nfs: { readOnly: true } }] }),
     ],
     [
       'volume-driver',

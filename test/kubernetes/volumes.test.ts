@@ -7,6 +7,7 @@ const zone = (name: string, zone: string) => node(name, {}, { labels: { zone } }
 const nodes = [zone('n1', 'a'), zone('n2', 'b'), zone('n3', 'a')];
 const web = (volume: Json = { persistentVolumeClaim: { claimName: 'c' } }) =>
   deployment('web', ['n1'], {
+    annotations: { 'restow.dev/movable': 'true' },
     spec: {
       containers: [{ name: 'm', resources: { requests: { cpu: '1' } } }],
       nodeName: 'n1',

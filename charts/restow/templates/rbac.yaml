@@ -8,7 +8,8 @@
 {{- $all := list "*" }}
 {{- $own := list .Release.Namespace }}
 {{- $karpenter := .Values.karpenter.enabled }}
-{{- $running := concat (list "planner" "node-groups" "usage" "coordinator") (ternary (list "provisioner" "remover") (list) $karpenter) }}
+{{- $balancers := ternary (list "load-balancers") (list) (eq (toString (.Values.awsLoadBalancers | default dict).enabled) "true") }}
+{{- $running := concat (list "planner" "node-groups" "usage" "coordinator") $balancers (ternary (list "provisioner" "remover") (list) $karpenter) }}
 {{ .Files.Get "generated/roles.yaml" }}
 
 {{- $sweeper := list (dict "kind" "ServiceAccount" "name" "restow-sweeper" "namespace" .Release.Namespace) }}
@@ -19,7 +20,7 @@
 {{- if include "restow.hasAgent" . }}
 {{- $agent := list (dict "kind" "ServiceAccount" "name" "restow-agent" "namespace" .Release.Namespace) }}
 {{- if eq (include "restow.mode" .) "report" }}
-{{ include "restow.bindings" (list "restow-agent" $agent (list "planner" "watcher" "node-groups" "usage") $all) }}
+{{ include "restow.bindings" (list "restow-agent" $agent (concat (list "planner" "watcher" "node-groups" "usage") $balancers) $all) }}
 {{- else }}
 {{ include "restow.bindings" (list "restow-agent" $agent (append $running "watcher") $all) }}
 {{ include "restow.bindings" (list "restow-agent" $agent (ternary (list "mover") (list "mover" "adopter") (empty (include "restow.adopts" .))) $scoped) }}

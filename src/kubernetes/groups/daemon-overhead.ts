@@ -25,7 +25,19 @@ export interface Daemon {
   readonly requestsOn: Map<string, Amounts>;
 }
 
-export function readDaemons(daemonSets: readonly DaemonSet[], pods: readonly Pod[]): Daemon[] {
+/** Undefined unless the pod is a daemon or a static pod on a node. */
+export function daemonRequests(pod: Pod): Amounts | undefined {
+  const runs =
+    pod.spec?.nodeName && isDaemonPod(pod) && !['Succeeded', 'Failed'].includes(pod.status?.phase ?? '');
+  return runs ? runningRequests(claimed(pod, 'Pod')) : undefined;
+}
+
+/** @param excess the bytes of memory that pods use beyond their requests */
+export function readDaemons(
+  daemonSets: readonly DaemonSet[],
+  pods: readonly Pod[],
+  excess?: ReadonlyMap<Pod, bigint>,
+): Daemon[] {
   const read = (raw: unknown, isDeclared: boolean, isStatic: boolean): Daemon => {
     const spec = claimed<PodSpec>(raw, 'DaemonSet');
     const { nodeSelector, terms, tolerations } = readDemands(spec, new Warnings());
@@ -52,7 +64,9 @@ export function readDaemons(daemonSets: readonly DaemonSet[], pods: readonly Pod
   );
   for (const pod of pods) {
     const node = pod.spec?.nodeName;
-    if (!node || !isDaemonPod(pod) || ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '')) continue;
+    const requests = daemonRequests(pod);
+    if (!node || !requests) continue;
+    const bytes = excess?.get(pod);
     const { namespace = 'default', name = '', ownerReferences } = pod.metadata ?? {};
     const isStatic = isStaticPod(pod);
     const owner = recordsIn(ownerReferences).find(({ controller }) => controller)?.['name'];
@@ -61,7 +75,10 @@ export function readDaemons(daemonSets: readonly DaemonSet[], pods: readonly Pod
     daemons.set(key, daemon);
     daemon.requestsOn.set(
       node,
-      larger(daemon.requestsOn.get(node) ?? NO_AMOUNTS, runningRequests(claimed(pod, 'Pod'))),
+      larger(
+        daemon.requestsOn.get(node) ?? NO_AMOUNTS,
+        bytes ? plus(requests, new Map([['memory', bytes * ONE]])) : requests,
+      ),
     );
   }
   return [...daemons.values()];

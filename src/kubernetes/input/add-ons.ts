@@ -10,6 +10,7 @@ const ADD_ONS = {
   PodTemplate: '',
   Rollout: 'argoproj.io',
   Service: '',
+  TargetGroupBinding: 'elbv2.k8s.aws',
 } as const;
 
 /** Pod annotations of the webhooks that resize pods: the VPA, CAST AI, Datadog and Kube Startup CPU Boost. */
@@ -31,6 +32,26 @@ export function isAddOn({ apiVersion, kind }: JsonRecord): boolean {
 
 export function isService(object: JsonRecord): boolean {
   return object['kind'] === 'Service' && isAddOn(object);
+}
+
+/** Marks the Services to whose pods an AWS target group sends. An Ingress may ask for that without annotating them. */
+export function withTargetTypes<Service extends object>(
+  services: readonly Service[],
+  bindings: readonly JsonRecord[],
+): Service[] {
+  const keyOf = (object: unknown, name: unknown): string =>
+    JSON.stringify([recordAt(object, 'metadata')['namespace'], name]);
+  const bound = new Set(
+    bindings
+      .filter((binding) => recordAt(binding, 'spec')['targetType'] === 'ip')
+      .map((binding) => keyOf(binding, recordAt(binding, 'spec', 'serviceRef')['name'])),
+  );
+  return services.map((service) => {
+    const metadata = recordAt(service, 'metadata');
+    if (!bound.has(keyOf(service, metadata['name']))) return service;
+    const annotations = { ...recordAt(metadata, 'annotations'), [TARGET_TYPES[0]]: 'ip' };
+    return { ...service, metadata: { ...metadata, annotations } };
+  });
 }
 
 /** The objects of a List that the `Dump` does not hold, read without validation. */

@@ -1,4 +1,4 @@
-/** Room for pods that will run, and that the reserve's scenarios do not cover: CronJobs, and users of DRA devices. */
+/** Room for pods that will run, and that the reserve's scenarios do not cover: CronJobs, workloads at zero replicas, and users of DRA devices. */
 import { recordAt } from '../../input/record.ts';
 import { taintsByChoice } from '../../model/scheduling/node-selection.ts';
 import { NODE_POOL } from '../groups/node-pool.ts';
@@ -11,9 +11,15 @@ import type { Overhead } from './overhead.ts';
 
 /**
  * Adds one pod of each to the overhead of a node on which it fits today.
+ * @param grows whether an autoscaler adds nodes like this one
  * @returns the names of these nodes, which must stay
  */
-export function holdFuturePods(sources: Sources, overhead: Overhead, warnings: Warnings): Set<string> {
+export function holdFuturePods(
+  sources: Sources,
+  overhead: Overhead,
+  warnings: Warnings,
+  grows: (node: ClusterNode) => boolean,
+): Set<string> {
   const { nodes, pods, occupied } = sources;
   const hosted = Map.groupBy(pods, ({ nodeName }) => nodeName);
   const held = new Map<ClusterNode, ClusterPod[]>();
@@ -40,6 +46,11 @@ export function holdFuturePods(sources: Sources, overhead: Overhead, warnings: W
     const node = shared?.[0] ?? hold(pod, nodes);
     if (node) warnings.add('cron-job', title, node.name);
   }
+  for (const { title, pod, replicas } of sleepingWorkloads(sources)) {
+    if (nodes.some((node) => grows(node) && roomFor(pod, node, []) > 0)) continue;
+    const hosts = new Set(Array.from({ length: replicas }, () => hold(pod, nodes)));
+    for (const node of hosts) if (node) warnings.add('scaled-to-zero', title, node.name);
+  }
   const claims = (node: ClusterNode): ClusterPod[] => (hosted.get(node.name) ?? []).filter(claimsDevice);
   for (const [type, alike] of Map.groupBy(nodes, ({ instanceType }) => instanceType)) {
     const [user] = alike.flatMap(claims);
@@ -50,24 +61,50 @@ export function holdFuturePods(sources: Sources, overhead: Overhead, warnings: W
   return new Set([...held.keys()].map(({ name }) => name));
 }
 
-/** The CronJobs for which the room of a rollout or of a lost node's pod may not do. The largest come first. */
-function unusualCronJobs({ addOns, pods, nodes }: Sources): { title: string; pod: ClusterPod }[] {
-  const cronJobs = addOns.all('CronJob').filter((each) => recordAt(each, 'spec')['suspend'] !== true);
-  if (cronJobs.length === 0) return [];
+/** Returns a test of whether the room of a rollout or of a lost node's pod will do for a pod. */
+function coveredByReserve({ pods, nodes }: Sources): (pod: ClusterPod) => boolean {
   const open = new Set(
     nodes.filter(({ taints }) => taintsByChoice(taints).length === 0).map(({ name }) => name),
   );
   const ordinary = pods.filter(
     ({ controllers, nodeName }) => controllers[0]?.kind === 'ReplicaSet' && open.has(nodeName ?? ''),
   );
+  return (pod) => ordinary.some((each) => isAsLarge(each, pod) && isAsConstrained(each, pod));
+}
+
+/** More pods of one workload get no place. */
+const MOST_WOKEN = 100;
+
+/** The uncovered workloads at zero replicas that have an HPA, as under KEDA. Each wakes with the HPA's minimum. */
+function sleepingWorkloads(sources: Sources): { title: string; pod: ClusterPod; replicas: number }[] {
+  const { dump, addOns } = sources;
+  const isCovered = coveredByReserve(sources);
+  return dump.all('HorizontalPodAutoscaler').flatMap(({ namespace, claimed }) => {
+    const { scaleTargetRef, minReplicas } = recordAt(claimed.raw, 'spec');
+    const { kind, name } = recordAt(scaleTargetRef);
+    if (typeof name !== 'string') return [];
+    const owner =
+      kind === 'Deployment' || kind === 'StatefulSet'
+        ? dump.find(kind, namespace, name)?.claimed.raw
+        : kind === 'Rollout' && addOns.find(kind, namespace, name);
+    const spec = recordAt(owner, 'spec');
+    const pod = spec['replicas'] === 0 && podOfTemplate(spec, namespace);
+    const replicas = typeof minReplicas === 'number' ? Math.min(MOST_WOKEN, Math.max(1, minReplicas)) : 1;
+    return pod && !isCovered(pod) ? { title: `${kind} ${namespace}/${name}`, pod, replicas } : [];
+  });
+}
+
+/** The uncovered CronJobs. The largest come first. */
+function unusualCronJobs(sources: Sources): { title: string; pod: ClusterPod }[] {
+  const cronJobs = sources.addOns.all('CronJob').filter((each) => recordAt(each, 'spec')['suspend'] !== true);
+  const isCovered = coveredByReserve(sources);
   const memory = ({ requests }: ClusterPod): number => Number(requests.get('memory') ?? 0n);
   return cronJobs
     .flatMap((cronJob) => {
       const { namespace = 'default', name } = recordAt(cronJob, 'metadata');
       const pod = podOfTemplate(recordAt(cronJob, 'spec', 'jobTemplate', 'spec'), String(namespace));
       if (pod === undefined) return [];
-      const isCovered = ordinary.some((each) => isAsLarge(each, pod) && isAsConstrained(each, pod));
-      return isCovered ? [] : { title: `CronJob ${namespace}/${name}`.slice(0, 300), pod };
+      return isCovered(pod) ? [] : { title: `CronJob ${namespace}/${name}`.slice(0, 300), pod };
     })
     .sort((a, b) => memory(b.pod) - memory(a.pod));
 }

@@ -1,6 +1,6 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
-import { CORDONED, DO_NOT_DISRUPT, SCALE_DOWN_DISABLED, SHIELDED } from '../pins/annotations.ts';
+import { CORDONED, DO_NOT_DISRUPT, REMOVABLE, SCALE_DOWN_DISABLED, SHIELDED } from '../pins/annotations.ts';
 import { isStaticPod } from '../pods/daemons.ts';
 
 const ROLE = /^(control-?plane|master|etcd|api-server|arbiter|controller\+worker)$/;
@@ -71,6 +71,7 @@ function isPrepaid(labels: JsonRecord): boolean {
 
 export function isAnnotatedToStay(node: Node): boolean {
   const annotations = annotationsOfOthers(node);
+  if (annotations[REMOVABLE] === 'false') return true;
   // GKE resizes a multi-host TPU slice or a queued provisioning request only as a whole.
   const labels = recordAt(node, 'metadata', 'labels');
   if (labels['cloud.google.com/gke-queued'] === 'true' || isMultiHostSlice(node)) return true;
