@@ -3,6 +3,7 @@
  * server never keeps the dump.
  */
 
+import type { Pod } from 'kubernetes-types/core/v1';
 import { ReadError } from '../input/read-error.ts';
 import type { JsonRecord } from '../input/record.ts';
 import { buildCatalog } from '../kubernetes/groups/catalog.ts';
@@ -39,6 +40,7 @@ export function alternativesOf(
   cluster: ClusterSnapshot,
   objects: ObjectIndex,
   settings: CatalogSettings,
+  daemonExcess?: ReadonlyMap<Pod, bigint>,
 ): Alternatives {
   const restartable = restartableWorkloads(cluster, objects);
   const spotCandidates = cluster.snapshot.workloads
@@ -57,7 +59,7 @@ export function alternativesOf(
   const build = (): Offers => {
     try {
       // The step for restarts unpins these, and its flags must lead to the same shortlist of types.
-      return offersOf(withoutPins(cluster.snapshot, restartable), objects, settings);
+      return offersOf(withoutPins(cluster.snapshot, restartable), objects, settings, daemonExcess);
     } catch (error) {
       if (!(error instanceof ReadError) || settings.catalog) throw error;
       return { offers: [], ...noteFields([{ code: 'catalog', message: error.message }]) };
@@ -67,7 +69,12 @@ export function alternativesOf(
   return { ...(settings.deferOffers ? { offers: [] } : build()), ...workloads };
 }
 
-function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSettings): Offers {
+function offersOf(
+  snapshot: Snapshot,
+  objects: ObjectIndex,
+  settings: CatalogSettings,
+  daemonExcess?: ReadonlyMap<Pod, bigint>,
+): Offers {
   const { prices: rows = [], currency } = settings.catalog ?? settings;
   const expected = snapshot.currency ?? DEFAULT_CURRENCY;
   if (currency !== undefined && currency !== expected)
@@ -78,6 +85,7 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
     nodes: objects.all('Node'),
     pods: objects.all('Pod'),
     daemonSets: objects.all('DaemonSet'),
+    daemonExcess,
     volumes: objects.all('PersistentVolume'),
     storageClasses: objects.all('StorageClass'),
     prices: settings.prices,

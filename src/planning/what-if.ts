@@ -5,13 +5,14 @@ import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { amountsOf } from '../kubernetes/namespaces/new-pods.ts';
 import { MANIFEST_OWNER } from '../kubernetes/pods/pending.ts';
 import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';
-import type { WhatIfFacts } from '../model/cluster-facts.ts';
+import type { HoldFacts, WhatIfFacts } from '../model/cluster-facts.ts';
 import { LIMITS } from '../model/limits.ts';
 import { judged, refusing } from '../model/problem/repair.ts';
 import { formatUnits, unitsOf } from '../model/quantity.ts';
 import { type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { counted } from '../model/values/counted.ts';
 import { boundedWarnings } from './bounded-warnings.ts';
+import { templateOf } from './holds/facts.ts';
 import { Admission, devicesOf } from './what-if/admission.ts';
 import { type Change, changesOf, isBound } from './what-if/changes.ts';
 import {
@@ -133,9 +134,21 @@ export class WhatIf {
     const snapshot = {
       ...cluster.snapshot,
       warnings: boundedWarnings([...own, ...warnings]),
-      alternatives: { ...alternatives, whatIf },
+      alternatives: { ...alternatives, whatIf, ...this.#holding(cluster.snapshot, stalls) },
     };
     return { ...cluster, snapshot };
+  }
+
+  /** With `holdLocations`: adds the templates of the Deployments whose pods are all new. */
+  #holding(snapshot: Snapshot, stalls: readonly (Stall | undefined)[]): { holding?: HoldFacts } {
+    const { holding } = snapshot.alternatives ?? {};
+    if (!holding) return {};
+    const added = this.#pendingIn(snapshot).flatMap(([workload, other], i) => {
+      const { manifest, kept } = this.#planned[i].change;
+      const isWhole = workload && !other && kept === 0 && !stalls[i];
+      return isWhole && manifest['kind'] === 'Deployment' ? templateOf(manifest, workload) : [];
+    });
+    return { holding: { ...holding, templates: [...holding.templates, ...added] } };
   }
 
   #plan(change: Change, all: readonly Change[]): Planned {

@@ -163,7 +163,7 @@ test('local routing is not advised where it would overload a replica', async () 
 test('a saving from gathering pods is shown apart, and verify misses it once they are spread again', async () => {
   const dump = shop({});
   const { gathering, monthlySaving, risks, plan: planned } = await report(dump, ...CALLS);
-  expect(gathering).toEqual({ monthlySaving, workloads: ['shop/api', 'shop/web'] });
+  expect(gathering).toEqual({ monthlySaving, lastingSaving: '0', workloads: ['shop/api', 'shop/web'] });
   expect(risks?.find(({ code }) => code === 'gathering')?.message).toContain('fades with their next rollout');
   const verified = JSON.parse((await restow('verify', file(planned), '--objects', dump, '-o', 'json')).out);
   expect(verified).toMatchObject({ outcome: 'missed', bill: { now: planned.bill?.before } });

@@ -7,6 +7,7 @@ import { Report } from '../../src/planning/report/format.ts';
 import { decompress, type StoredChunk } from '../../src/store/compression.ts';
 import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
 import { NODE_PURPOSES } from '../planning/node-purposes.ts';
+import { PROMISED_ROOM } from '../planning/promised-room.ts';
 import { endJobs } from './end-jobs.ts';
 import { startApp } from './start-app.ts';
 
@@ -274,4 +275,10 @@ test.each([
 
 test.each(NODE_PURPOSES)('%s', async (_, objects, chosen, check) => {
   check(await reportOf(post(JSON.stringify({ objects: list(objects), options: chosen }), '?steps=none')));
+});
+
+test.each(Object.entries(PROMISED_ROOM))('%s', async (_, { manifests, isWhole, verify, ...request }) => {
+  const body = { ...request, add: manifests && JSON.stringify(manifests), workLimit: 20_000 };
+  const query = isWhole || manifests ? '' : '?steps=none';
+  verify(await reportOf(post(JSON.stringify(body), query, { 'Restow-Plan-Form': '0.6' })));
 });

@@ -23,7 +23,7 @@ export interface Started {
 /** Undefined without `makeRoom`, and without calls or paths. */
 export function startedBy(
   given: Snapshot,
-  { makeRoom }: ResolvedOptions,
+  { makeRoom }: Pick<Plan['options'], 'makeRoom'>,
   plan: Pick<PlanClaim, 'slots' | 'room'>,
 ): Started | undefined {
   if (!makeRoom || !(given.calls?.length || given.paths?.length)) return undefined;

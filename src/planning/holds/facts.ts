@@ -1,9 +1,12 @@
 /** A snapshot's affinities include derived terms, and its nodes lack most labels. Patches need both as the cluster has them. */
+
+import { recordAt } from '../../input/record.ts';
 import type { ClusterNode } from '../../kubernetes/nodes/node.ts';
 import { INSTANCE_LABELS } from '../../model/bill/instances.ts';
 import { type HoldFacts, PodTemplate } from '../../model/cluster-facts.ts';
 import { workloadsByOwner } from '../../model/replicas/owners.ts';
-import { type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { countReplicas } from '../../model/replicas/placement.ts';
+import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import type { ObjectIndex } from '../object-index.ts';
 
 /** Released services refuse these facts, so only a request with the option has them. */
@@ -14,18 +17,19 @@ export function holdingFacts(
   { holdLocations }: { holdLocations?: boolean | undefined },
 ): { holding?: HoldFacts } {
   if (!holdLocations) return {};
-  const owned = Map.groupBy(workloads, (workload) => index.ancestry(workload, true)[2]);
+  const byKey = new Map(
+    index
+      .all('Deployment')
+      .map((each) => [`${each.metadata?.namespace ?? 'default'}/${each.metadata?.name}`, each]),
+  );
+  // A workload whose pods are all pending has no replica that leads to its owner.
+  const owned = Map.groupBy(workloads, (workload) =>
+    countReplicas(workload) > 0 ? index.ancestry(workload, true)[2] : byKey.get(workloadKey(workload)),
+  );
   const templates = index.all('Deployment').flatMap((deployment) => {
     // The parts of a Deployment that is rolling out may end in different locations, which one patch cannot hold.
     const [workload, other] = owned.get(deployment) ?? [];
-    if (!workload || other) return [];
-    const nodeAffinity = deployment.spec?.template?.spec?.affinity?.nodeAffinity;
-    const template = {
-      workload: workloadKey(workload),
-      deployment: deployment.metadata?.name,
-      ...(nodeAffinity && { nodeAffinity }),
-    };
-    return PodTemplate.safeParse(template).data ?? [];
+    return workload && !other ? templateOf(deployment, workload) : [];
   });
   const keys = [...INSTANCE_LABELS.region, ...INSTANCE_LABELS.zone];
   const labelsOf = ({ labels }: ClusterNode): Record<string, string> =>
@@ -35,6 +39,17 @@ export function holdingFacts(
     nodes: some.map(({ name }) => name),
   }));
   return { holding: { templates, sites } };
+}
+
+/** Empty if the Deployment's node affinity is not valid. */
+export function templateOf(deployment: unknown, workload: Workload): HoldFacts['templates'] {
+  const { nodeAffinity } = recordAt(deployment, 'spec', 'template', 'spec', 'affinity');
+  const { data } = PodTemplate.safeParse({
+    workload: workloadKey(workload),
+    deployment: recordAt(deployment, 'metadata')['name'],
+    ...(nodeAffinity ? { nodeAffinity } : {}),
+  });
+  return data ? [data] : [];
 }
 
 /** Without the cluster's objects, each workload is taken for a Deployment of its name. */

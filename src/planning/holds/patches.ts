@@ -1,6 +1,8 @@
 /** The node affinities that carry out a plan's `holds`. */
+import { isRecord } from '../../input/record.ts';
 import { yamlText } from '../../input/yaml.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { sortedRecord } from '../../model/replicas/placement.ts';
 import { isHeld } from '../../model/scheduling/holds.ts';
 import { refKey } from '../../model/snapshot.ts';
 import type { HoldPatch } from '../report/format.ts';
@@ -54,7 +56,15 @@ export function holdPatches({ request: { snapshot }, plan }: Solved): HoldPatche
       ...metadata,
       patch: document(today, held),
       release: document(held, free),
+      ...(textOf(held) === textOf(today) && { isApplied: true }),
     });
   }
   return found;
+}
+
+/** Equal for affinities that differ only in the order of their keys. */
+function textOf(affinity: NodeAffinity): string {
+  return JSON.stringify(affinity, (_, value) =>
+    isRecord(value) ? sortedRecord(Object.entries(value)) : value,
+  );
 }

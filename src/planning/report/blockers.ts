@@ -24,7 +24,7 @@ const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {
   },
   'local-data': { about: 'It holds a local volume.', remedy: 'move the local volumes to network storage' },
   'ingress-nodes': {
-    about: 'It takes outside traffic on dedicated nodes.',
+    about: 'It takes outside traffic on these nodes.',
     remedy: `annotate a spare node, or the DaemonSet, ${REMOVABLE}=true`,
   },
   'storage-nodes': {

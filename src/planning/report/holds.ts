@@ -47,10 +47,8 @@ export function patchWarnings(solved: Solved): ReportWarning[] {
     : warnings;
 }
 
-export function holdsText({
-  holdPatches: patches = [],
-  reader,
-}: Pick<Report, 'holdPatches' | 'reader'>): string {
+export function holdsText({ holdPatches: all = [], reader }: Pick<Report, 'holdPatches' | 'reader'>): string {
+  const patches = all.filter(({ isApplied }) => !isApplied);
   if (patches.length === 0) return '';
   const source = reader ? "the report's holdPatches has" : '-o patches prints';
   return `to hold ${counted(patches.length, 'workloads')}, ${source} node affinities, and patches that release them. ${HOLD_ORDER}`;

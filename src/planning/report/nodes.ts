@@ -5,7 +5,9 @@ import { gpusIn, isGpu } from '../../model/options/gpu-headroom.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { isInPool } from '../../model/options/pools.ts';
 import type { Plan } from '../../model/plan.ts';
+import { observedResource, peakName } from '../../model/problem/observed-peaks.ts';
 import { resourceUnits } from '../../model/quantity.ts';
+import { peakedResources, peakOf } from '../../model/replicas/peaks.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
@@ -162,23 +164,42 @@ export function withOtherResources(
           name,
           (requested.get(name) ?? 0) + countReplicas(workload) * Number(resourceUnits(name, amount)),
         );
+  const used = measuredBytes(snapshot);
+  if (used > 0) requested.set(peakName('memory'), used);
   if (requested.size === 0) return cluster;
   const outcomes = new Map(nodes.map(({ name, outcome }) => [name, outcome]));
   const all = inForce(snapshot, plan.options, targetNodes(plan)).nodes;
   const least = Math.min(cluster.after.cpuPercent, cluster.after.memoryPercent);
   const otherResources = Array.from(requested, ([resource, units]) => {
+    const offered = observedResource(resource);
     const [before, after] = ['removed', 'added'].map((other) => {
       const capacity = all
         .filter(({ name }) => ['kept', other].includes(outcomes.get(name) ?? ''))
-        .filter(({ allocatable }) => Object.hasOwn(allocatable, resource))
-        .reduce((sum, { allocatable }) => sum + Number(resourceUnits(resource, allocatable[resource])), 0);
+        .filter(({ allocatable }) => Object.hasOwn(allocatable, offered))
+        .reduce((sum, { allocatable }) => sum + Number(resourceUnits(offered, allocatable[offered])), 0);
       return capacity === 0 ? 0 : Math.round((100 * units) / capacity);
     });
     return { resource, before, after };
   })
-    .filter(({ after }) => after > least)
+    .filter(
+      ({ resource, after }) =>
+        after > (resource === peakName('memory') ? cluster.after.memoryPercent : least),
+    )
     .sort((a, b) => b.after - a.after || byName(a.resource, b.resource));
   return otherResources.length > 0 ? { ...cluster, otherResources } : cluster;
+}
+
+/** The memory of all replicas, each with the larger of its peak and its request. 0 if no peak exceeds a request. */
+function measuredBytes({ workloads }: Snapshot): number {
+  if (!peakedResources(workloads).includes('memory')) return 0;
+  let [requested, excess] = [0, 0];
+  for (const workload of workloads)
+    for (const { variant = {} } of replicasOf(workload)) {
+      const own = Number(resourceUnits('memory', (variant.requests ?? workload.requests)['memory'] ?? 0));
+      requested += own;
+      excess += Math.max(0, Number(peakOf(workload, variant, 'memory')) - own);
+    }
+  return excess > 0 ? requested + excess : 0;
 }
 
 function beforeAndAfter(nodes: readonly ReportNode[]): Record<'before' | 'after', Utilization> {

@@ -37,6 +37,8 @@ export function savingTest(
   return (freed, held) => {
     requested ??= leastRequests(withoutPlaceholders(snapshot, options.ignorePriorityBelow));
     const staying = new Set([...held.map(({ name }) => name), ...(options.keep?.nodes ?? [])]);
+    // The option `keep` also lists the nodes that the snapshot protects.
+    for (const { name } of freed) staying.delete(name);
     const { fixed = [], free = [] } = Object.groupBy(snapshot.nodes, ({ name }) =>
       staying.has(name) ? 'fixed' : 'free',
     );

@@ -31,6 +31,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   '--preference-price $': { page: 'the option preferencePrice: $', agent: 'planning.preferencePrice: $' },
   '--prometheus URL': { page: 'Prometheus, through the command', agent: 'prometheus' },
   '--rebalance': { page: 'the goal "Rebalance"', agent: 'policy.rebalance: true' },
+  '--reserve $': { page: 'the option reserve.scaleUp', agent: 'policy.reserve.scaleUp' },
   '--reserve none': { page: 'the option reserve: none', agent: 'policy.reserve: none' },
   // Both make room for rollouts by themselves.
   '--reserve rollouts': { page: '', agent: '' },

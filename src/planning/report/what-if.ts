@@ -1,19 +1,22 @@
 /** What a report says about added manifests. */
 
+import { laterTrafficRise } from '../../model/check/holds/later-traffic.ts';
 import type { WhatIfFacts } from '../../model/cluster-facts.ts';
-import { maxBigint, minBigint, money } from '../../model/decimal.ts';
+import { formatMoney, maxBigint, minBigint, money } from '../../model/decimal.ts';
 import { poolNameOf } from '../../model/options/openable.ts';
+import type { Plan } from '../../model/plan.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import type { Node } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { ROLLOUT_OF } from '../../model/warnings/plan-causes.ts';
 import type { Solved } from '../solve-request.ts';
-import type { Report } from './format.ts';
-import { monthlyAmount, plain, someOf } from './wording.ts';
+import type { Report, ReportWarning } from './format.ts';
+import { monthlyAmount, plain, roughly, signedMoney, someOf } from './wording.ts';
 
 type Room = NonNullable<Report['room']>;
 type Size = WhatIfFacts['workloads'][number]['before'];
 
-/** Adds what the plan cannot know: refused pods, the order of the scheduler, and the cost of each workload. */
+/** Adds what the plan cannot know: refused pods, the scheduler's order and traffic, and the cost of each workload. */
 export function withManifests(room: Room, { request: { snapshot }, plan }: Solved): Room {
   const { whatIf } = snapshot.alternatives ?? {};
   if (!whatIf) return room;
@@ -28,11 +31,36 @@ export function withManifests(room: Room, { request: { snapshot }, plan }: Solve
   const refused = refusedPods({ workloads });
   const podsLeft = Math.max(room.podsLeft, refused);
   const verdict = refused > 0 ? 'does-not-fit' : room.verdict;
+  const rise = plan.bill?.traffic ? laterTrafficRise(snapshot, plan, startedIn(plan)) : 0n;
+  const scheduledTraffic = monthlyAmount(rise);
+  const monthlyChange = formatMoney(signedMoney(room.monthlyChange) + signedMoney(scheduledTraffic));
   return {
     ...{ ...room, verdict, podsLeft, pods: Math.max(0, room.pods + room.podsLeft - podsLeft), workloads },
+    ...(Number(scheduledTraffic) > 0 && { scheduledTraffic, monthlyChange }),
     ...(verdict === 'fits' && whatIf.dependsOnOrder && { dependsOnOrder: true }),
     ...(whatIf.uncounted.length > 0 && { uncounted: whatIf.uncounted }),
   };
+}
+
+function startedIn({ room }: Plan): Set<string> {
+  return new Set(room?.places.flatMap(({ workload, surge }) => (surge ? [] : workload)));
+}
+
+/** Nothing steers the pods of added manifests to the plan's places, so what a rollout could undo is never there. */
+export function asScheduled(warnings: ReportWarning[], room: Room | undefined, plan: Plan): ReportWarning[] {
+  if (!room?.workloads) return warnings;
+  const started = startedIn(plan);
+  const reworded = warnings.flatMap((warning) => {
+    const { code, workloads = [], message } = warning;
+    if (!workloads.every((key) => started.has(key))) return warning;
+    if (code === 'one-location' && !plan.holds) return [];
+    return code === 'rollout-undoes'
+      ? { ...warning, message: message.replace(ROLLOUT_OF, "The scheduler's placement of") }
+      : warning;
+  });
+  if (!room.scheduledTraffic) return reworded;
+  const message = `The scheduler will spread the new pods over zones, unlike the places and calls shown here. The bill includes about ${roughly(room.scheduledTraffic)} ${plan.cost.currency} a month for that traffic.`;
+  return [...reworded, { code: 'scheduled-traffic', subject: 'traffic', message }];
 }
 
 export function refusedPods(room: Pick<Room, 'workloads'> | undefined): number {

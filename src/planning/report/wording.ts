@@ -342,9 +342,10 @@ export function requestedText({ nodes, cluster }: Pick<Report, 'nodes' | 'cluste
 export function otherShares({
   otherResources = [],
 }: Report['cluster']): { resource: string; text: string }[] {
-  return otherResources
-    .slice(0, 2)
-    .map(({ resource, before, after }) => ({ resource, text: [...new Set([before, after])].join(' → ') }));
+  return otherResources.slice(0, 2).map(({ resource, before, after }) => ({
+    resource: resource.replace(/^peak:(.*)/, '$1 with usage'),
+    text: [...new Set([before, after])].join(' → '),
+  }));
 }
 
 /** The columns of the table of node groups. */

@@ -1,4 +1,5 @@
 /** The cluster after a plan and the removal of its nodes, and what rollouts can do to it under some holds. */
+import type { Plan } from '../../plan.ts';
 import { holdIn } from '../../scheduling/holds.ts';
 import { once } from '../../values/memoized.ts';
 import type { CheckContext } from '../context.ts';
@@ -21,7 +22,7 @@ export interface Exposure {
   readonly compliance: readonly number[];
 }
 
-type Context = Pick<CheckContext, 'deployment' | 'options' | 'plan' | 'replay'>;
+type Context = Pick<CheckContext, 'deployment' | 'plan' | 'replay'> & Pick<Plan, 'options'>;
 
 export class AfterPlan {
   readonly indexed: IndexedSnapshot;

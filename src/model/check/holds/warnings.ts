@@ -3,7 +3,13 @@ import { MONEY_SCALE } from '../../decimal.ts';
 import { milliseconds } from '../../plan/network.ts';
 import type { Warning } from '../../plan.ts';
 import { counted } from '../../values/counted.ts';
-import { firstAndMore, HOLD_SETTING, planWarning, workloadsWarning } from '../../warnings/plan-causes.ts';
+import {
+  firstAndMore,
+  HOLD_SETTING,
+  planWarning,
+  ROLLOUT_OF,
+  workloadsWarning,
+} from '../../warnings/plan-causes.ts';
 import type { AfterPlan, Exposure } from './after-plan.ts';
 import type { Hold, Holds } from './stated.ts';
 
@@ -33,7 +39,7 @@ function riskText(after: AfterPlan, exposure: Exposure, isHeld: boolean): string
       `add about ${Number((traffic / 10 ** MONEY_SCALE).toPrecision(2))} ${after.indexed.currency} an hour of traffic`,
     roundTrip && limits.length === 0 && `add about ${milliseconds(roundTrip)} to the mean round trip`,
   ];
-  return `A rollout of ${firstAndMore(keysOf(after, looseIn(exposure)))} can ${isHeld ? 'still ' : ''}${effects.filter(Boolean).join(' and ')}.`;
+  return `${ROLLOUT_OF} ${firstAndMore(keysOf(after, looseIn(exposure)))} can ${isHeld ? 'still ' : ''}${effects.filter(Boolean).join(' and ')}.`;
 }
 
 /** The remedy for the loose workloads that no patch can hold. */

@@ -1,0 +1,62 @@
+/** A snapshot may be of a quiet hour. These warnings name what a busier one would miss where no autoscaler adds nodes. */
+import { groupOfNode } from '../../kubernetes/groups/templates.ts';
+import { narrowedRanges } from '../../model/check/scaling-range.ts';
+import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { taintsByChoice } from '../../model/scheduling/node-selection.ts';
+import { nodesToRemove } from '../../model/scheduling/removable.ts';
+import type { Node } from '../../model/snapshot.ts';
+import type { Solved } from '../solve-request.ts';
+import type { ReportWarning } from './format.ts';
+import { removerIn } from './removals.ts';
+import { autoscaledNames } from './resilience.ts';
+import { warningFor } from './warning-text.ts';
+
+/** An HPA is named if it loses this share of the pods that it could add, and this many. */
+const NOTABLE_LOSS = { share: 1 / 3, pods: 2 };
+
+export function busyHourWarnings(solved: Solved): ReportWarning[] {
+  const removed = new Set(nodesToRemove(solved.plan));
+  return removed.size > 0 ? [...lostPools(solved, removed), ...lostRanges(solved)] : [];
+}
+
+/** The node's group and the taints that reserve it. Empty without such a taint. */
+function poolOf({ taints = [], labels = {} }: Node): string {
+  const texts = taintsByChoice(taints).map(({ key, value }) => (value ? `${key}=${value}` : key));
+  if (texts.length === 0) return '';
+  const group = groupOfNode({ labels: new Map(Object.entries(labels)) });
+  return `${group ? `${group} ` : ''}with the taint ${[...new Set(texts)].sort().join(', ')}`;
+}
+
+function lostPools({ request: { snapshot }, plan }: Solved, removed: ReadonlySet<string>): ReportWarning[] {
+  const existing = new Set([...snapshot.nodes.map(({ name }) => name), ...targetNodes(plan)]);
+  const nodes = inForce(snapshot, plan.options, targetNodes(plan)).nodes.filter(({ name }) =>
+    existing.has(name),
+  );
+  const removerOf = removerIn(snapshot);
+  return [...Map.groupBy(nodes, poolOf)].flatMap(([subject, members]) => {
+    const chosen = members
+      .map(({ name }) => name)
+      .filter((name) => !plan.options.drain?.nodes.includes(name));
+    const isLost = members.every((node) => removed.has(node.name) && removerOf(node) === 'user');
+    return subject && isLost && chosen.length > 0
+      ? warningFor(undefined, { code: 'last-pool-node', subject, keep: chosen.sort().slice(0, 1) })
+      : [];
+  });
+}
+
+/** A reserve for a scale-up already says how much of the range matters. */
+function lostRanges(solved: Solved): ReportWarning[] {
+  const { request, plan } = solved;
+  if (plan.options.reserve?.scaleUp || !request.snapshot.workloads.some(({ maxReplicas }) => maxReplicas))
+    return [];
+  const growing = autoscaledNames(solved);
+  return narrowedRanges(request.snapshot, plan, (workload) => !growing.has(workload))
+    .filter(
+      ({ replicas, before, after }) =>
+        before - after >= Math.max(NOTABLE_LOSS.pods, NOTABLE_LOSS.share * (before - replicas)),
+    )
+    .sort((a, b) => a.after / a.before - b.after / b.before)
+    .map(({ workload: subject, ...figures }) =>
+      warningFor(undefined, { code: 'less-scale-up', subject, figures }),
+    );
+}

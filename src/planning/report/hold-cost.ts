@@ -1,0 +1,50 @@
+/** What the holds in today's pod templates cost, from one short search without them. */
+import { billOf } from '../../model/bill/statement.ts';
+import { termsWithoutHold } from '../../model/scheduling/hold-terms.ts';
+import { holdIn, isHeld } from '../../model/scheduling/holds.ts';
+import { preferredTerms, requiredTerms } from '../../model/scheduling/node-selection.ts';
+import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import type { Solve, Solved } from '../solve-request.ts';
+import type { Report } from './format.ts';
+import { briefly, OPTIMIZING } from './steps.ts';
+import { monthlyAmount, roughly, signedMoney, someOf } from './wording.ts';
+
+/** Empty unless the search finds a lower bill. */
+export async function priceHolds(solved: Solved, solve: Solve): Promise<Pick<Report, 'existingHolds'>> {
+  const { snapshot, options } = briefly(solved);
+  const workloads = snapshot.workloads.filter(isHeld).map(workloadKey).sort();
+  if (workloads.length === 0 || options.steps || !OPTIMIZING.includes(solved.plan.options.strategy))
+    return {};
+  const free = await solve({ snapshot: released(snapshot), options });
+  const cost = signedMoney(billOf(solved.plan).after) - signedMoney(billOf(free).after);
+  return cost > 0n ? { existingHolds: { monthlyCost: monthlyAmount(cost), workloads } } : {};
+}
+
+function released(snapshot: Snapshot): Snapshot {
+  const ownTerms = termsWithoutHold(
+    snapshot.nodes.map(({ labels = {}, location }) => ({
+      labels: new Map(Object.entries(labels)),
+      location,
+    })),
+  );
+  const workloads = snapshot.workloads.map((workload): Workload => {
+    if (!isHeld(workload)) return workload;
+    const nodeSelectorTerms = ownTerms(requiredTerms(workload));
+    const preferred = preferredTerms(workload).filter(({ preference }) => !holdIn([preference]));
+    const nodeAffinity = {
+      ...(nodeSelectorTerms && { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }),
+      ...(preferred.length > 0 && { preferredDuringSchedulingIgnoredDuringExecution: preferred }),
+    };
+    return { ...workload, affinity: { ...workload.affinity, nodeAffinity } };
+  });
+  return { ...snapshot, workloads };
+}
+
+export function holdCostText({
+  existingHolds,
+  currency,
+}: Pick<Report, 'existingHolds' | 'currency'>): string {
+  if (!existingHolds) return '';
+  const { workloads, monthlyCost } = existingHolds;
+  return `the location holds of ${someOf(workloads, 30)} cost ${roughly(monthlyCost)} ${currency} a month. To save that, release them and plan again; latency limits can break in between`;
+}

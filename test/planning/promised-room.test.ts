@@ -1,0 +1,194 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { ApiError } from '../../client/cluster/api-error.ts';
+import type { Kube } from '../../client/cluster/kube.ts';
+import { planCommand } from '../../client/commands/plan.ts';
+import { listServices } from '../../client/execute/observe/services.ts';
+import { approve } from '../../client/execute/plan/approval.ts';
+import { check, plan } from '../../client/library.ts';
+import { resilienceOf } from '../../src/model/check/resilience.ts';
+import { allowsMoves } from '../../src/model/compliance.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { balancerNeed } from '../../src/planning/unprotected.ts';
+import { carriedBy } from '../../src/rules/under-rules.ts';
+import { list } from '../kubernetes/objects.ts';
+import { prepared } from './advised.ts';
+import {
+  app,
+  heldIn,
+  latency,
+  limit,
+  nodes,
+  north,
+  PROMISED_ROOM,
+  preferring,
+  regions,
+  writer,
+  ZONE,
+} from './promised-room.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'room-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const file = (name: string, value: unknown) => {
+  writeFileSync(join(folder, name), JSON.stringify(value));
+  return join(folder, name);
+};
+
+test.each(Object.entries(PROMISED_ROOM))(
+  '%s',
+  async (_, { objects, network, prices, manifests, holdLocations, isWhole, verify }) => {
+    const { stdout, stderr } = await planCommand(
+      [
+        ...[file('dump.json', objects), '--work-limit', '20000', '-o', 'report'],
+        ...(network ? ['--network', file('network.json', network)] : []),
+        ...(prices ? ['--prices', file('prices.json', prices)] : []),
+        ...(manifests ? ['--add', file('new.json', manifests)] : []),
+        ...(holdLocations ? ['--hold-locations'] : []),
+        ...(isWhole || manifests ? [] : ['--steps', 'none']),
+      ],
+      (path) => readFileSync(path, 'utf8'),
+    );
+    expect(stdout, stderr).not.toBe('');
+    verify(JSON.parse(stdout));
+  },
+);
+
+const snapshotOf = (...objects: Parameters<typeof list>) => prepared(list(...objects)).snapshot;
+
+describe('holds', () => {
+  const HOLD = { holdLocations: true, maxMoves: 0, workLimit: 5000 };
+  const linked = (...objects: Parameters<typeof list>) => ({
+    ...snapshotOf(...objects),
+    latency,
+    calls: [limit('web', 'api')],
+  });
+  const holdsOf = async (snapshot: Snapshot) =>
+    (await plan(snapshot, HOLD)).holds?.workloads.map(
+      ({ workload, locations, strength }) => `${workload} ${locations} ${strength}`,
+    );
+
+  test('a tight limit narrows only the workloads that it ties', async () => {
+    const snapshot = linked(regions(), nodes('wb2'), app('a', 'wb1', '100m'), app('b', 'wb1', '100m'));
+    snapshot.calls.push(limit('a', 'b', 300), limit('web', 'a'));
+    expect(await holdsOf(snapshot)).toEqual([
+      'shop/a wb required',
+      'shop/b wb required',
+      'shop/web wa,wb,wc required',
+    ]);
+  });
+
+  test('a narrow hold in a template is widened, but kept while its limits are unknown', async () => {
+    const snapshot = linked(regions(heldIn('wa')));
+    expect(await holdsOf(snapshot)).toEqual(['shop/web wa,wb,wc required']);
+    expect(await holdsOf({ ...snapshot, calls: [] })).toEqual(['shop/web wa required']);
+  });
+
+  test.each([{}, preferring('wa')])('a region of one node gets no required hold: %#', async (spec) => {
+    const snapshot = linked(north, nodes('wa1'), app('web', 'wa1', '1', spec), app('api', 'wa1', '1', spec));
+    expect(await holdsOf(snapshot)).toEqual(['shop/api wa preferred', 'shop/web wa preferred']);
+  });
+
+  test('the checker and the report judge the holds that a plan states', async () => {
+    const snapshot = linked(regions());
+    const found = await plan(snapshot, HOLD);
+    const stating = (locations: string[], solverVersion = '0.7.0') => ({
+      ...found,
+      solverVersion,
+      holds: {
+        workloads: (found.holds?.workloads ?? []).map((each) => ({ ...each, locations })),
+        unprotected: [],
+      },
+    });
+    const faults = async (...stated: Parameters<typeof stating>) =>
+      (await check(snapshot, stating(...stated))).violations.map(({ subject }) => subject);
+    expect(await faults(['wa', 'wb', 'wc'])).toEqual([]);
+    expect(await faults(['wa'])).toEqual(['node-loss wa1']);
+    expect(await faults(['wa'], '0.6.0')).toEqual([]);
+    expect(await faults(['wa', 'na'])).toEqual(['/holds/unprotected']);
+    expect(await faults(['wb'])).toEqual(['/holds/workloads/0/locations']);
+    expect(resilienceOf(snapshot, stating(['wa'])).after.nodeLoss.failing).toEqual(['wa1']);
+  });
+});
+
+test('the checker refuses a plan whose reserve lacks measured memory', async () => {
+  const cluster = (memory: string): Snapshot => ({
+    nodes: ['a', 'b', 'c'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 4, memory: '9Gi' } })),
+    workloads: [{ name: 'web', requests: { cpu: 1 }, peak: { memory }, replicas: { a: 1, b: 1, c: 1 } }],
+  });
+  const { slots, options, cost } = await plan(cluster('3Gi'), {
+    reserve: { nodeLoss: true },
+    workLimit: 5000,
+  });
+  expect(cost.saved).toBe('1');
+  const moves = slots.map((slot) => ({ moves: slot.moves }));
+  expect((await check(cluster('3073Mi'), { slots: moves, options })).violations).toMatchObject([
+    { rule: 'reserve' },
+    { rule: 'reserve' },
+  ]);
+});
+
+test.each([
+  ['wb', 2, []],
+  ['na', 1, ['one-location']],
+])('a new service beside the zone %s takes %i zones', async (other, count, causes) => {
+  const { room, warnings } = await plan(
+    {
+      nodes: ['wa', 'wa', other, other].map((zone, i) => ({
+        name: zone + i,
+        location: zone,
+        labels: { [ZONE]: zone },
+        pricePerHour: 1,
+        allocatable: { cpu: 4 },
+      })),
+      workloads: ['web', 'api'].map((name) => ({
+        name,
+        requests: { cpu: '100m' },
+        replicas: {},
+        pending: 3,
+      })),
+      calls: [{ from: 'web', to: 'api', stress: 1000 }],
+      latency,
+    },
+    { makeRoom: true, workLimit: 5000 },
+  );
+  expect(new Set(room?.places.map(({ workload, node }) => workload + node.slice(0, 2))).size).toBe(2 * count);
+  expect(warnings.map(({ cause }) => cause).filter((cause) => cause === 'one-location')).toEqual(causes);
+});
+
+describe('a writer of a shared volume', () => {
+  test.each([
+    ['w1 w1', {}, undefined],
+    ['w1', { 'restow.dev/movable': 'true' }, undefined],
+    ['w1', { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' }, 'recreate'],
+  ])('on %s with %j has the mode %s', (hosts, annotations, mode) => {
+    expect(snapshotOf(nodes('w1'), writer(hosts, false, annotations)).workloads[0].mode).toBe(mode);
+  });
+
+  test('restarts under a rule that binds only earlier clients', async () => {
+    const snapshot = snapshotOf(north, nodes('w1'), writer('w1'));
+    const found = await plan(snapshot, { allowRecreate: true, workLimit: 5000 });
+    const [{ moves }] = found.slots;
+    expect(moves).toMatchObject([{ workload: 'shop/db', mode: 'recreate' }]);
+    expect(found.rules?.compliance?.map((rule) => allowsMoves(rule, snapshot, moves))).toEqual([false]);
+    expect([approve(found, snapshot).compliance, carriedBy(found).rules?.compliance]).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+});
+
+test.each([
+  [true, 'readinessGate'],
+  [false, undefined],
+])('a run that may list TargetGroupBindings (%s) needs %s', async (mayList, need) => {
+  const metadata = { name: 'web', namespace: 'shop' };
+  const get = async (path: string) => {
+    if (path.endsWith('/services')) return { items: [{ metadata, spec: { selector: { app: 'web' } } }] };
+    if (!mayList) throw new ApiError(403, 'Forbidden', 'forbidden');
+    return { items: [{ metadata, spec: { targetType: 'ip', serviceRef: { name: 'web' } } }] };
+  };
+  const [service] = await listServices({ get } as unknown as Kube);
+  expect(balancerNeed(service, {})).toBe(need);
+});
