@@ -14,7 +14,25 @@ const [part, ...names] = positionals;
 
 function inputOf(name: string): Snapshot {
   const [kind, nodes, seed] = name.split(':');
-  return withLimits(publicApps(Number(nodes), kind === 'hubs', mulberry32(7919 * Number(seed))));
+  return withZones(withLimits(publicApps(Number(nodes), kind === 'hubs', mulberry32(7919 * Number(seed)))));
+}
+
+const [ZONES, BETWEEN_ZONES] = [3, 700];
+const regionOf = (zone = ''): string => zone.replace(/-\d$/, '');
+
+/** Deals the nodes of each region to its zones. */
+function withZones({ nodes: all, latency, ...rest }: Snapshot): Snapshot {
+  const nodes = [...Map.groupBy(all, ({ location }) => location)].flatMap(([region, own]) =>
+    own.map((node, i) => ({ ...node, location: `${region}-${1 + (i % ZONES)}` })),
+  );
+  const zones = [...new Set(nodes.map(({ location }) => location))];
+  const roundTrip = (a: string, b: string): number =>
+    latency?.pairs.find(({ from, to }) => from === regionOf(a) && to === regionOf(b))?.microseconds ??
+    BETWEEN_ZONES;
+  const pairs = zones.flatMap((from) =>
+    zones.filter((to) => to !== from).map((to) => ({ from, to, microseconds: roundTrip(from, to) })),
+  );
+  return { ...rest, nodes, latency: { pairs } };
 }
 
 function savingOf({ nodes }: Snapshot, plan: Plan): number {
@@ -24,7 +42,7 @@ function savingOf({ nodes }: Snapshot, plan: Plan): number {
   return (100 * priceOf(nodes.filter(({ name }) => removed.includes(name)))) / priceOf(nodes);
 }
 
-/** The movable workloads for which no remaining node of their own locations has room for one more pod. */
+/** The movable workloads for which no remaining node of their own regions has room for one more pod. */
 function withoutRoom({ nodes, workloads }: Snapshot, plan: Plan): number {
   const placed = new Map(plan.placement.map((each) => [each.workload, each.nodes]));
   const countOn = (node: string, { name }: Workload): number => placed.get(`default/${name}`)?.[node] ?? 0;
@@ -34,7 +52,7 @@ function withoutRoom({ nodes, workloads }: Snapshot, plan: Plan): number {
   const kept = nodes
     .filter(({ name }) => !removed.includes(name))
     .map(({ name, location, allocatable }) => ({
-      ...{ name, location },
+      ...{ name, location: regionOf(location) },
       free: amounts(allocatable).map(
         (all, k) => all - sum(workloads.map((each) => countOn(name, each) * amounts(each.requests)[k])),
       ),
@@ -103,6 +121,7 @@ async function releases(): Promise<void> {
     'Broken, not named',
     'Stalled: required',
     'Stalled: other',
+    'Pending after a loss',
   );
   try {
     for (const name of names) {
@@ -119,7 +138,7 @@ async function releases(): Promise<void> {
         '--nodes-per-slot',
         '100%',
       ];
-      const { plan, broken, stalled } = await bed.play(
+      const { plan, broken, stalled, stranded } = await bed.play(
         snapshot,
         (cluster) => holdAndRelease(new Driver(cluster), cluster.kubeconfig, snapshot, ...flags),
         quickRollouts,
@@ -142,6 +161,7 @@ async function releases(): Promise<void> {
         new Set(broken.flat()).difference(named).size,
         blocked,
         stalled.length - blocked,
+        stranded,
       );
     }
   } finally {

@@ -1,4 +1,4 @@
-/** A plan with `--hold-locations`, its patches, and two releases. Limits are judged from the pods' nodes alone. */
+/** A plan with `--hold-locations`, its patches, two releases and a lost node. Limits are judged from the pods' nodes alone. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,6 +33,8 @@ export interface Released {
   readonly broken: string[][];
   /** The workloads whose rollout left a pod Pending. */
   readonly stalled: string[];
+  /** The pods that stay Pending when the node with the most pods is then lost. */
+  readonly stranded: number;
 }
 
 /** @param snapshot the one that the cluster was made from, with latencies in both directions */
@@ -73,7 +75,29 @@ export async function holdAndRelease(
     for (const change of changes) if (!(await rollsOut(user, change))) stalled.push(change.metadata.name);
     broken.push(await brokenLimits(user, snapshot));
   }
-  return { plan, patches: patches.length, broken, stalled };
+  return { plan, patches: patches.length, broken, stalled, stranded: await loseNode(user) };
+}
+
+/** A cordon stands for the failure, so that the node can come back. */
+async function loseNode({ api }: Driver): Promise<number> {
+  const live = async (): Promise<Pod[]> =>
+    (await api.get<List<Pod>>(DEFAULT_PODS)).items.filter(({ metadata }) => !metadata.deletionTimestamp);
+  const running = (await live()).filter(({ spec }) => spec.nodeName);
+  const [[lost]] = [...Map.groupBy(running, ({ spec }) => spec.nodeName)].sort(
+    ([, a], [, b]) => b.length - a.length,
+  );
+  const cordon = (unschedulable: boolean) => api.patch(`/api/v1/nodes/${lost}`, { spec: { unschedulable } });
+  await cordon(true);
+  let missing = running.length;
+  for (let changed = Date.now(); missing > 0 && Date.now() - changed < STALLED_MS; await sleep(200)) {
+    // The scheduler may see the cordon late, so every round clears the node.
+    await api.delete(`${DEFAULT_PODS}?fieldSelector=spec.nodeName%3D${lost}`);
+    const now =
+      running.length - (await live()).filter(({ spec }) => spec.nodeName && spec.nodeName !== lost).length;
+    if (now !== missing) [missing, changed] = [now, Date.now()];
+  }
+  await cordon(false);
+  return Math.max(0, missing);
 }
 
 async function rollsOut({ api }: Driver, patch: { metadata: { name: string } }): Promise<boolean> {
@@ -149,7 +173,7 @@ export const HOLDS: Scenario = {
       '100000',
     );
     assert.equal(nodesToRemove(plan).length, 1);
-    assert.deepEqual(outcome, { patches: 2, broken: [[], [], []], stalled: [] });
+    assert.deepEqual(outcome, { patches: 2, broken: [[], [], []], stalled: [], stranded: 0 });
     assertExit(await user.run(['verify', user.file]), 0, /2 of 2 limits met now/);
     const released = { metadata: { name: 'api' }, spec: { template: { spec: { affinity: null } } } };
     await rollsOut(user, released);
