@@ -74,7 +74,7 @@ export function* mendStage({ problem }: Pick<Context, 'problem'>, state: State):
 
 /** Meets the limits of `repair` as `rebalance` would, before a saving uses up the room. Later phases lower the bill. */
 export function* mendLimitsStage({ problem }: Context, state: State): Task<StageEnd> {
-  const forLimits = { ...problem, rebalance: [], limitRepair: undefined };
+  const forLimits = { ...problem, rebalance: [] };
   const mended = state.mended ?? { next: 0, idle: 0, depth: FAULT.sharingNode };
   const own = {
     ...initialState(forLimits),
@@ -84,10 +84,10 @@ export function* mendLimitsStage({ problem }: Context, state: State): Task<Stage
   };
   const end = yield* mendStage({ problem: forLimits }, own);
   state.mended = { ...own.mended, repaired: own.best };
-  const { best, work } =
-    problem.repair && end.isLast ? greedilyRepaired(problem, own.best) : { ...own, work: 0 };
+  if (String(own.best) === String(mended.repaired ?? EMPTY_SCHEDULE)) return end;
+  const { best, work } = problem.repair ? greedilyRepaired(problem, own.best) : { ...own, work: 0 };
   yield work;
   yield* offer(problem, state, best);
-  if (end.isLast) yield* greedyPlan(problem, state, best);
+  yield* greedyPlan(problem, state, best);
   return end;
 }

@@ -88,7 +88,7 @@ export class Faults {
 
   constructor(problem: Problem, schedule: Schedule = EMPTY_SCHEDULE) {
     this.#problem = problem;
-    this.limits = missedLimits(problem);
+    this.limits = problem.limitRepair?.limits ?? missedLimits(problem);
     this.#missed = new MissedLimits(problem, this.limits);
     this.placed = this.#missed.placed;
     this.limitsOf = this.#missed.limitsOf;

@@ -36,10 +36,9 @@ export function meetLimit(mending: Mending, limit: MissedLimit): void {
       ),
     ),
   ];
-  const together = ringsAround(problem, all).map((movers) =>
-    anchors.flatMap((anchor) =>
-      [false, true].map((isClose) => () => gatherAtOnce(mending, movers, anchor, isClose)),
-    ),
+  const rings = ringsAround(problem, all);
+  const together = [rings, rings.slice(0, MOST.rings + 1)].flatMap((some, round) =>
+    some.map((movers) => anchors.map((anchor) => () => gatherAtOnce(mending, movers, anchor, round > 0))),
   );
   for (const changes of [oneByOne(direct), oneByOne(withRoom), ...together]) {
     const meeting = changes.flatMap((change) => {
@@ -85,7 +84,7 @@ function gather(
 
 /**
  * Partners whose limits are met may be able to move only together. That takes one slot, unless limits hold only in the end.
- * @param isClose whether replicas near the anchor come closer too, as a local route may need
+ * @param isClose whether every replica comes as close as it can, as a local route may need. Otherwise all must end near.
  */
 function gatherAtOnce(
   mending: Mending,
@@ -97,6 +96,7 @@ function gatherAtOnce(
   const { groupWorkload, groupNode, location, latencyIn } = draft.problem;
   const first = latencyIn === 'end' ? 1 : Math.min(draft.last + 1, draft.slots);
   const moves: [group: number, target: number][] = [];
+  let isStuck = false;
   const sendIn = (slot: number, group: number, target: number): boolean => {
     if (!draft.fits(groupWorkload[group], target, slot)) return false;
     const mark = draft.mark();
@@ -116,10 +116,11 @@ function gatherAtOnce(
       if (near.some((node) => draft.keepsSides(group, node, slot) && sendIn(slot, group, node))) return true;
       if (near.some((node) => sendIn(slot, group, node))) return true;
     }
+    isStuck = true;
     return false;
   };
   const isNeeded = (group: number): boolean =>
-    isClose || !ties.isNear(groupWorkload[group], anchor, location[groupNode[group]]);
+    isClose || !(isStuck || ties.isNear(groupWorkload[group], anchor, location[groupNode[group]]));
   return gather(mending, movers, anchor, send, isNeeded) && draft.holdsAround(moves, first);
 }
 
