@@ -1,4 +1,5 @@
 /** Requests of 8 to 40 nodes that mix ordinary features, in regions that have zones. */
+import { derived } from '../../src/model/options/inherit.ts';
 import type { Options } from '../../src/model/options.ts';
 import { totalReplicas } from '../../src/model/replicas/placement.ts';
 import type { Workload } from '../../src/model/snapshot.ts';
@@ -56,11 +57,15 @@ const FEATURES = Object.keys(CHANCES) as Feature[];
 const FIRST_SERVICE = 'a0-s0';
 
 /** @param only replaces the features that the seed draws */
-export function mixedFeatures(seed: number, only?: readonly Feature[]): Request & { features: Feature[] } {
+export function mixedFeatures(
+  seed: number,
+  only?: readonly Feature[],
+  sizes = [8, 10, 12, 15, 18, 24, 30, 40],
+): Request & { features: Feature[] } {
   const draws = new Draws(104_729 * seed);
   const has = drawFeatures(draws, only);
   const layout = {
-    nodes: draws.of([8, 10, 12, 15, 18, 24, 30, 40]),
+    nodes: draws.of(sizes),
     apps: draws.of([2, 3, 4, 6, 8]),
     full: draws.of([0.35, 0.45, 0.55]),
     homes: has.homes ? 2 : 1,
@@ -100,6 +105,22 @@ export function mixedFeatures(seed: number, only?: readonly Feature[]): Request 
       Math.ceil(layout.nodes / layout.zones),
       totalReplicas(services.workloads),
     ),
+  };
+}
+
+/** For property tests: a small request with limits, under any `latencyIn`. Two in three start with missed limits, and mend them. */
+export function zonedRequest(seed: number): Request {
+  const features: Feature[] = [...mixedFeatures(seed).features, 'regions', 'zones', 'limits', 'shared'];
+  const { snapshot, options } = mixedFeatures(seed, seed % 3 > 0 ? [...features, 'homes'] : features, [6]);
+  const calls = snapshot.calls?.map((call, i) => ({
+    ...call,
+    maxLatencyMicroseconds: i % 9 === 8 ? 500 : 5000,
+  }));
+  const goal = [{}, { repair: true }, { rebalance: true }][seed % 3];
+  const latencyIn = (['slots', 'end', 'slots', 'end', 'copies'] as const)[seed % 5];
+  return {
+    snapshot: seed % 3 > 0 ? { ...snapshot, calls } : snapshot,
+    options: derived(options, { ...goal, latencyIn }),
   };
 }
 

@@ -1,3 +1,5 @@
+import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { zonedRequest } from '../generate/mixed-features.ts';
 import { describe, expect, test } from 'vitest';
 import { money } from '../../src/model/decimal.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
@@ -49,4 +51,18 @@ describe.each(['heuristic', 'search'] as const)('%s, with all rules mixed', (str
       expect((100 * moving) / seeds).toBeGreaterThan(percent);
     },
   );
+});
+
+test('auto, in regions with zones: no plan is rejected by the exit check, and most move', {
+  timeout: 3_600_000,
+}, async () => {
+  const [engine, seeds] = [createEngine(loadHighsNode), isLong ? 1500 : 15];
+  let moving = 0;
+  for (let seed = 0; seed < seeds; seed++) {
+    const { snapshot, options } = zonedRequest(seed);
+    const { plan, rejected } = await solve(snapshot, { ...options, workLimit: 150_000 }, engine, 'fuzz');
+    expect(rejected, `seed ${seed}`).toEqual([]);
+    if (plan.slots.length > 0) moving += 1;
+  }
+  expect(moving).toBeGreaterThan(seeds / 2);
 });
