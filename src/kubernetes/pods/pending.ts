@@ -11,6 +11,7 @@ import { both } from '../scheduling/node-demands.ts';
 import { RulesBetweenPods } from '../scheduling/pod-rules.ts';
 import { Warnings } from '../warnings.ts';
 import { keyOf, type PlacedWorkload, toWorkloads } from '../workloads/workloads.ts';
+import { isDaemonPod } from './daemons.ts';
 import { gangOf } from './gang.ts';
 import type { PlacedPod } from './placed-pod.ts';
 import type { ClusterPod } from './pod.ts';
@@ -32,16 +33,27 @@ const INEXPRESSIBLE: ReadonlySet<ReasonCode> = new Set([
  * @param pods all unfinished pods
  * @param running the workloads whose names are taken
  * @param starting nodes that will soon take pods
+ * @param replaced nodes whose room an autoscaler replaces. The pods of other failed nodes count as pending too.
  */
 export function pendingWorkloads(
   pods: readonly ClusterPod[],
   cluster: Cluster,
   running: readonly PlacedWorkload[],
   starting: ReadonlySet<string> = new Set(),
+  replaced: ReadonlySet<string> = new Set(),
 ): PlacedWorkload[] {
   const { owners, nodes, strangers, dump } = cluster;
+  const isStranded = (pod: ClusterPod): boolean => {
+    const { nodeName = '' } = pod;
+    return (
+      nodes.get(nodeName)?.ready === false &&
+      !replaced.has(nodeName) &&
+      !owners.get(pod)?.isDaemon &&
+      awaitsSuccessor(pod)
+    );
+  };
   const waiting = withoutNodeComing(
-    pods.filter((pod) => isWaiting(pod, cluster)),
+    pods.filter((pod) => (isWaiting(pod, cluster) || isStranded(pod)) && isExpressible(pod, cluster)),
     pods,
     cluster,
     starting,
@@ -49,7 +61,12 @@ export function pendingWorkloads(
   if (waiting.length === 0) return [];
   const placed = pods.filter(({ nodeName }) => nodes.has(nodeName ?? ''));
   const byLabels = new PodsByLabels(pods);
-  const rules = new RulesBetweenPods([...placed, ...waiting], new Set(strangers), byLabels, dump);
+  const rules = new RulesBetweenPods(
+    [...new Set([...placed, ...waiting])],
+    new Set(strangers),
+    byLabels,
+    dump,
+  );
   if (byLabels.isTooMuch) return [];
   const users = usersOfClaims(pods);
   const sayable = waiting.flatMap((pod): PlacedPod[] => {
@@ -149,15 +166,32 @@ function take(left: Map<string, bigint>, requests: Amounts): void {
   for (const [name, amount] of requests) left.set(name, (left.get(name) ?? 0n) - amount);
 }
 
-/** Whether the pod is unscheduled and the scheduler is looking for a node. */
-function isWaiting(pod: ClusterPod, { nodes, overhead, unpin }: Cluster): boolean {
-  const isShare = [...pod.requests].some(([name, amount]) => amount > 0n && isGpuShare(name));
+/**
+ * Whether a controller has yet to replace the pod if its node has failed. A StatefulSet does so only once the pod is
+ * gone, and others as soon as it is terminating.
+ */
+export function awaitsSuccessor({ controllers: [controller], isTerminating, object }: ClusterPod): boolean {
   return (
-    (!isShare || [...nodes.values()].some(({ cards }) => cards?.mayMove?.(pod.requests))) &&
+    controller !== undefined &&
+    !isDaemonPod(object.claimed.raw ?? {}) &&
+    (!isTerminating || controller.kind === 'StatefulSet')
+  );
+}
+
+/** Whether the pod is unscheduled and the scheduler is looking for a node. */
+function isWaiting(pod: ClusterPod, { nodes }: Cluster): boolean {
+  return (
     pod.nodeName === undefined &&
     !nodes.has(pod.nominatedNode ?? '') &&
     !pod.isTerminating &&
-    pod.object.claimed.at('spec').at('schedulingGates').list().length === 0 &&
+    pod.object.claimed.at('spec').at('schedulingGates').list().length === 0
+  );
+}
+
+function isExpressible(pod: ClusterPod, { nodes, overhead, unpin }: Cluster): boolean {
+  const isShare = [...pod.requests].some(([name, amount]) => amount > 0n && isGpuShare(name));
+  return (
+    (!isShare || [...nodes.values()].some(({ cards }) => cards?.mayMove?.(pod.requests))) &&
     !pod.reasons.some(({ code }) => INEXPRESSIBLE.has(code) && !unpin?.some((pin) => pin === code)) &&
     !overhead.takesPortOf(pod)
   );

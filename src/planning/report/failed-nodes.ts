@@ -1,0 +1,51 @@
+/** What a report says about nodes that are not Ready: where their pods go, and which part of the saving they are. */
+
+import { billOf } from '../../model/bill/statement.ts';
+import { ownerKey } from '../../model/replicas/owners.ts';
+import { countsOf, occupiedNodes } from '../../model/replicas/placement.ts';
+import { nodesToRemove } from '../../model/scheduling/removable.ts';
+import { type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import type { Solved } from '../solve-request.ts';
+import { billToday } from './bill-today.ts';
+import { monthlyAmount, roughly, sentence, signedMoney, sumOfPrices } from './wording.ts';
+
+export function failedNodes({ nodes }: Snapshot): Snapshot['nodes'] {
+  return nodes.filter(({ ready, removableReason }) => ready === false && removableReason !== 'starting');
+}
+
+/** @param names those of the failed nodes, as the reader sees them */
+export function failedNodesText(solved: Solved, names: string): string {
+  const failed = failedNodes(solved.request.snapshot);
+  return [`Not Ready: ${names}.`, savingPart(solved, failed), roomPart(solved, failed)]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function savingPart(solved: Solved, failed: Snapshot['nodes']): string | undefined {
+  const { plan } = solved;
+  const removed = new Set(nodesToRemove(plan));
+  const price = sumOfPrices(failed.filter(({ name }) => removed.has(name)));
+  if (price === 0n || plan.options.evacuate) return undefined;
+  const saving = billToday(solved) - signedMoney(billOf(plan).after);
+  if (saving <= 0n) return undefined;
+  const amount = price >= saving ? 'all' : `${roughly(monthlyAmount(price))} ${plan.cost.currency} a month`;
+  // A commitment is paid for a removed node too.
+  const part = solved.request.snapshot.commitments ? `up to ${amount}` : amount;
+  return sentence(`${part} of the saving is only the removal of failed nodes`);
+}
+
+function roomPart(
+  { request: { snapshot }, plan: { room } }: Solved,
+  failed: Snapshot['nodes'],
+): string | undefined {
+  const occupied = occupiedNodes(snapshot).intersection(new Set(failed.map(({ name }) => name)));
+  if (occupied.size === 0) return undefined;
+  if (occupied.isSubsetOf(new Set(snapshot.alternatives?.autoscaled)))
+    return 'An autoscaler can add nodes for the pods there.';
+  const needing = snapshot.workloads.filter((each) => !occupied.isDisjointFrom(countsOf(each)));
+  const owners = new Set(needing.map((each) => ownerKey(workloadKey(each))));
+  const isTheirs = ({ workload }: { workload: string }): boolean =>
+    owners.has(ownerKey(workload.replace(/\.pending[a-z0-9]*/, '')));
+  if (!room?.places.some(isTheirs)) return 'The plan keeps no room for the pods there.';
+  return `The plan keeps room for ${room.unplaced.some(isTheirs) ? 'only some of ' : ''}the pods there.`;
+}
