@@ -15,6 +15,7 @@ import { poolsOf, shield } from '../execute/nodes/shield.ts';
 import { type AgentConfig, DEFAULT_POLICY } from './config.ts';
 import type { Reason } from './reasons.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
+import { awaitLongWindow, isInOvertime, mendsInOvertime } from './windows.ts';
 
 /** The Cluster Autoscaler's `max-node-startup-time`. */
 const STARTUP_MS = 15 * 60_000;
@@ -95,6 +96,16 @@ export function windowHold({ terms: { windows = [] } }: AgentConfig): Reason | u
   return { code: 'Window', detail: `the maintenance window is closed (${windows.join('; ')})`, until };
 }
 
+async function windowHoldInRun(context: RunContext, config: AgentConfig): Promise<Reason | undefined> {
+  const hold = windowHold(config);
+  return hold && !(await mendsInOvertime(context, config)) ? hold : undefined;
+}
+
+/** Why the agent may not even mend the limits that its run has broken. */
+export async function mendingHold(kube: Kube, config: AgentConfig): Promise<Reason | undefined> {
+  return (await holdOf(kube, config)) ?? (isInOvertime(config, 'back') ? undefined : windowHold(config));
+}
+
 /**
  * Why a run must end before its next slot, or before it removes nodes.
  * @param isApproved whether a service made the plan
@@ -115,9 +126,13 @@ export async function holdInRun(
       const nodes = (await currentObjects(context.kube, 'Node')).items as Node[];
       await shield(context.kube, progress.run, poolsOf(new Set(sources), nodes));
     }
+    const short = mayWait && sources.length > 0 && (await awaitLongWindow(context, config));
+    if (short) return short;
     const excess = sources.length > 0 ? await awaitBudgets(context, sources, 'Underutilized') : undefined;
     if (excess) return { code: 'DisruptionBudget', detail: excess.why };
-    return (await holdOf(context.kube, config)) ?? (mayWait ? undefined : windowHold(config));
+    return (
+      (await holdOf(context.kube, config)) ?? (mayWait ? undefined : await windowHoldInRun(context, config))
+    );
   } catch (error) {
     if (!(error instanceof ApiError) || error.isPassing) throw error;
     return { code: 'StaleView', detail: error.message };

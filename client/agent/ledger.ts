@@ -30,6 +30,8 @@ export interface Order {
   readonly reason?: string | undefined;
   /** Set if a hold has ended the run, which is no fault of the plan. */
   readonly hold?: ReasonCode | undefined;
+  /** Set while a hold keeps the run from mending limits that it has broken: the earliest time to go on. */
+  readonly resumesAt?: number | undefined;
   /** Set if a change in load has kept the run from its goal, which is no fault of the plan either. */
   readonly isFromLoad?: boolean | undefined;
   readonly culprits?: readonly Culprit[] | undefined;
@@ -104,7 +106,7 @@ export class Ledger {
     result: Result,
     reason?: string,
     moves?: number,
-    cause?: Pick<Order, 'hold' | 'isFromLoad' | 'culprits'>,
+    cause?: Pick<Order, 'hold' | 'isFromLoad' | 'culprits' | 'resumesAt'>,
   ): Promise<void> {
     return this.#write(({ order, ...entries }) => ({
       ...entries,
@@ -113,6 +115,15 @@ export class Ledger {
       ),
       order: order?.run === run ? { ...order, result, reason, ...cause } : order,
     }));
+  }
+
+  /** Forgets that a hold has stopped the order's run. */
+  reopen(): Promise<void> {
+    return this.#write(({ order, ...entries }) => {
+      if (order === undefined) return entries;
+      const { result: _, ...open } = order;
+      return { ...entries, order: { ...open, hold: undefined, resumesAt: undefined, reason: undefined } };
+    });
   }
 
   /** Starts the cooldown of workloads, and forgets those whose cooldown is over. @param spared have not moved after all */

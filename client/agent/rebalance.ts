@@ -14,7 +14,9 @@ import {
   type History,
   withoutRecentMoves,
 } from '../../src/planning/damping.ts';
+import { someOf } from '../../src/planning/report/wording.ts';
 import type { Solve, Solved } from '../../src/planning/solve-request.ts';
+import { missedIn } from '../../src/rules/held-limits.ts';
 import { movesOf } from '../execute/plan/approval.ts';
 import { withoutNodes } from './budgets.ts';
 import type { Reason } from './reasons.ts';
@@ -70,6 +72,31 @@ export class Rebalancing {
     this.#offered.isRebalance = true;
     return { ...decision, rebalance };
   }
+}
+
+/** For an agent without `policy.rebalance`: says so if that would meet a latency limit that is missed now. */
+export async function rebalanceAdvice(
+  { snapshot, options }: PlanRequest,
+  isReserveStated: boolean,
+  solve: Solve,
+): Promise<Reason | undefined> {
+  const missed = snapshot.calls || snapshot.paths ? [...missedIn(snapshot)] : [];
+  if (missed.length === 0) return undefined;
+  const { reserve: _, ...unreserved } = options;
+  const own = isReserveStated ? options : unreserved;
+  for (const [tried, settings] of [
+    [own, 'policy.rebalance: true'],
+    [{ ...own, latencyIn: 'end' }, 'policy.rebalance: true with planning.latencyIn: end'],
+  ] as const) {
+    const { plan } = await rebalanced({ snapshot, options: tried }, solve);
+    const { before = 0, after = 0 } = plan.objective.faults?.missedLimits ?? {};
+    if (after < before)
+      return {
+        code: 'Policy',
+        detail: `latency limits are missed (${someOf(missed)}); ${settings} would meet ${before - after} of ${before}`,
+      };
+  }
+  return undefined;
 }
 
 const UNEVEN = 'pods can be rebalanced';

@@ -5,6 +5,7 @@ import type { RunContext } from '../execute/context.ts';
 import { slotGroups } from '../execute/journal/journal.ts';
 import { pause, pauseForPerson } from '../execute/journal/paused.ts';
 import { recordEvents, workloadEvents } from '../execute/status/events.ts';
+import { sayLeftBehind } from '../execute/status/left-behind.ts';
 import { durationText } from './duration-text.ts';
 import { healthFailure } from './health.ts';
 import type { RunPolicy } from './run-policy.ts';
@@ -58,7 +59,8 @@ export class RunGates {
     if (ask !== undefined && !(await ask(`Start slot ${slot + 1} with ${counted(moves.length, 'moves')}?`)))
       await pauseForPerson(journal, `slot ${slot + 1} was not confirmed`);
     await this.#assertNoHold();
-    await this.#windowOpens();
+    // Once the agent's run has begun, its hold decides what a closed window means.
+    if (!this.#context.hold || journal.progress.batches === undefined) await this.#windowOpens();
     if (!this.#isHealthy) await this.#assertHealthy();
     this.#isHealthy = false;
   }
@@ -73,6 +75,7 @@ export class RunGates {
     this.#context.say(
       `Waiting for the maintenance window, which opens in ${durationText(left)} (${new Date(opening).toLocaleString()})`,
     );
+    await sayLeftBehind(this.#context);
     await this.#wait('window', left);
     await sleepInRun(this.#context, left);
     await this.#assertNoHold();

@@ -81,6 +81,14 @@ export function nextOpening(windows: readonly Window[], time: number): number {
   return Math.min(...windows.map((window) => (isOpen(window, time) ? time : openingOf(window, time))));
 }
 
+/** The first time at which no window is open, or `limit` if one stays open until then. */
+export function nextClosing(windows: readonly Window[], time: number, limit: number): number {
+  let next = time;
+  while (next < limit && windows.some((window) => isOpen(window, next)))
+    next = (Math.floor(next / MINUTE_MS) + 1) * MINUTE_MS;
+  return Math.min(next, limit);
+}
+
 /** The largest daylight saving shift. */
 const CHANGE_MINUTES = 120;
 

@@ -8,7 +8,6 @@ import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { remnantsOf, removeRemnants, titlesOf } from '../execute/observe/remnants.ts';
-import { brokenLimitsNow, brokenText } from '../execute/plan/broken-limits.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -33,8 +32,7 @@ ${EXECUTION_HELP}`,
     if ((await Journal.read(kube)) === undefined) return tidyUp(kube, values['take-over'] ?? false, terminal);
     return execute(values, terminal, takeOverJournal, async (run, context) => {
       await run.finishSlot(true);
-      const broken = await brokenLimitsNow(context);
-      if (broken.length > 0) terminal.say(`Warning: ${brokenText(broken)}`);
+
       const { progress, runSpec } = context.journal;
       await removeUnused(context, await cleanupCommand(context.journal, values, terminal, kube.title));
       const emptied = await finish(context);

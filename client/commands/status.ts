@@ -6,6 +6,7 @@ import { CONNECTION_FLAGS, sayCluster } from '../cluster/source.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { shieldedNodes } from '../execute/nodes/shield.ts';
+import { leftBehind, leftBehindLines } from '../execute/status/left-behind.ts';
 import { reportOf, reportText, shieldText } from '../execute/status/report.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
@@ -39,7 +40,19 @@ ${OUTPUT_HELP}`,
     const isWorkedOn = await Lease.isTaken(kube);
     const pods = journal.progress.stage && (await listAll(kube, 'Pod'));
     const report = reportOf(journal, isWorkedOn, pods);
-    terminal.out(format({ ...report, ...more }, () => reportText(report, Date.now(), values) + moreText));
+    const found = await leftBehind({ kube, journal, say: terminal.say }).catch(throwUnless(403));
+    // An active client looks after its copies.
+    const { uncontrolledCopies: _, ...lasting } = found ?? {};
+    const left = isWorkedOn ? lasting : { ...found };
+    const warnings = leftBehindLines(left)
+      .map((line) => `${line}\n`)
+      .join('');
+    terminal.out(
+      format(
+        { ...report, ...left, ...more },
+        () => reportText(report, Date.now(), values) + warnings + moreText,
+      ),
+    );
     return 0;
   },
 };

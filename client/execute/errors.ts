@@ -27,6 +27,16 @@ export class Stuck extends Error {
   }
 }
 
+/** A replacement has a healthy node, and does not become Ready there. */
+export class CannotStart extends Stuck {
+  override name = 'CannotStart';
+}
+
+/** The replacement shows no error, so more time may help. */
+export class StartTimedOut extends CannotStart {
+  override name = 'StartTimedOut';
+}
+
 /** Removing the originals would do harm: the batch is undone, whatever its stage. */
 export class Unsafe extends Stuck {
   override name = 'Unsafe';

@@ -6,7 +6,10 @@ import { leaveCordoned } from './nodes/hand-over.ts';
 import { heldNodes } from './nodes/held-room.ts';
 import { nodesInUse } from './nodes/retention.ts';
 import { unshield } from './nodes/shield.ts';
+import { keptForStranded } from './nodes/stranded-pods.ts';
 import { approvalOf } from './plan/approval.ts';
+import { hasCalls } from './plan/broken-limits.ts';
+import { sayLeftBehind } from './status/left-behind.ts';
 
 /**
  * Cleans up at the end of a run: removes its annotations, cordons, policy bindings and journal.
@@ -16,9 +19,10 @@ import { approvalOf } from './plan/approval.ts';
 export async function finish(context: RunContext, emptied?: readonly string[]): Promise<string[]> {
   const { kube, journal } = context;
   const { run, claims = '', openClaims = '' } = journal.progress;
+  if (emptied === undefined || hasCalls(journal.runSpec)) await sayLeftBehind(context);
   const cordoned = await cordonedBy(kube, run);
   const held = heldNodes(approvalOf(journal.runSpec));
-  const empty = emptied ?? [...new Set(cordoned).difference(await nodesInUse(kube, journal))];
+  const empty = emptied ?? (await unneeded(context, cordoned));
   const staying = await leaveCordoned(
     context,
     empty.filter((name) => !held.includes(name)),
@@ -30,4 +34,14 @@ export async function finish(context: RunContext, emptied?: readonly string[]): 
   await journal.end();
   for (const name of [claims, openClaims]) CommandLog.find(name)?.end();
   return staying;
+}
+
+async function unneeded(context: RunContext, cordoned: readonly string[]): Promise<string[]> {
+  const { kube, journal, say } = context;
+  const empty = new Set(cordoned).difference(await nodesInUse(kube, journal));
+  // Once a removal command has run, its nodes may be shutting down.
+  if (journal.progress.claims !== undefined) return [...empty];
+  const kept = await keptForStranded(context, [...empty]);
+  for (const [name, why] of kept) say(`${name} stays: ${why}`);
+  return [...empty.difference(kept)];
 }

@@ -3,7 +3,7 @@ import { RunGates } from '../between/run-gates.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { moveBatch } from './batch.ts';
 import type { RunContext } from './context.ts';
-import { Conflict, Irreplaceable, Overruled, Rejected, Stuck } from './errors.ts';
+import { CannotStart, Conflict, Irreplaceable, Overruled, Rejected, Stuck } from './errors.ts';
 import { slotGroups } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
 import { openNodes } from './nodes/open-nodes.ts';
@@ -12,6 +12,7 @@ import { poolsOf, shield } from './nodes/shield.ts';
 import { podKey } from './observe/lookup.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
 import { type Group, groupsOf, needsGate } from './plan/group.ts';
+import { maySkip, startRemedy } from './plan/skip-workload.ts';
 import { type Batch, Reconciler } from './reconcile.ts';
 import { withSession } from './session.ts';
 import { recordEvents, workloadEvents } from './status/events.ts';
@@ -26,6 +27,7 @@ export class Run {
   readonly #maxSlots: number;
   readonly #reconciler: Reconciler;
   #conflicts = 0;
+  #hasSkippedWorkload = false;
   #announcedSlot: number | undefined;
 
   /** @param maxSlots slots to apply before pausing */
@@ -96,9 +98,32 @@ export class Run {
       if (error instanceof Conflict && this.#shouldRetry(error)) return;
       if (journal.runSpec.approval?.drainPolicy?.evictsRest && stage !== 'undo')
         return this.#giveUp(underWay.groups, error);
+      if (error instanceof CannotStart && (await this.#skipsWorkload(underWay.groups, error))) return;
       await recordEvents(this.#context, workloadEvents(underWay.groups, 'Paused', error.message));
       return this.#pause(error.message);
     }
+  }
+
+  /** Leaves the first workload that cannot start where it is. A second one points to a fault of the cluster. */
+  async #skipsWorkload(groups: readonly Group[], error: CannotStart): Promise<boolean> {
+    const { journal, say } = this.#context;
+    const { group } = error.blame;
+    const workload = this.#workloadOf(group);
+    if (group === undefined || workload === undefined) return false;
+    const skips = !this.#hasSkippedWorkload && (await maySkip(this.#context, groups, workload));
+    if (skips) {
+      this.#hasSkippedWorkload = true;
+      this.#reconciler.refused.set(group.controller.uid, error.message);
+      this.#reconciler.undone++;
+      say(`Leaving ${group.title} where it is: ${error.message}`);
+    }
+    say(startRemedy(error, workload, approvalOf(journal.runSpec)));
+    return skips;
+  }
+
+  #workloadOf(group: Group | undefined): string | undefined {
+    const pod = `${group?.namespace}/${group?.errands[0]?.name}`;
+    return movesOf(this.#context.journal.runSpec.slots).find((move) => podKey(move) === pod)?.workload;
   }
 
   /** Removes the copies of a stuck batch, and leaves the pods of its culprit to the evictions. */
@@ -118,8 +143,7 @@ export class Run {
     const isRoutine =
       error instanceof Conflict && !(error instanceof Rejected || error instanceof Irreplaceable);
     if (isRoutine || (group ?? node) === undefined) return;
-    const pod = `${group?.namespace}/${group?.errands[0]?.name}`;
-    const workload = movesOf(journal.runSpec.slots).find((move) => podKey(move) === pod)?.workload;
+    const workload = this.#workloadOf(group);
     const culprit = { workload, node, isNodeAtFault, why: error.message.slice(0, 300) };
     const approval = approvalOf(journal.runSpec);
     await journal.revise(

@@ -1,6 +1,9 @@
+import { wantedPods } from '../guard/needed-pods.ts';
 import { isGated, isLive, isSpareCopy, moveOf } from '../observe/pods.ts';
+import { isLost } from '../observe/serving.ts';
 import type { Group, MoveMethod } from '../plan/group.ts';
-import { adopt } from './adopt/steps.ts';
+import { podMovesOf, stopsFirst } from '../plan/group.ts';
+import { adopt, withdrawalSteps } from './adopt/steps.ts';
 import { evict } from './evict/steps.ts';
 import { recreate } from './recreate/steps.ts';
 import { scale } from './scale/steps.ts';
@@ -19,9 +22,23 @@ const METHODS: Readonly<Record<MoveMethod, (group: Group, stage: Stage, observed
  * can resume after a crash at any point.
  */
 export function nextSteps(group: Group, stage: Stage, observed: Observed): Next {
-  return observed.rollout === undefined
-    ? METHODS[group.way](group, stage, observed)
-    : stepsAfterTemplateChange(group, stage, observed);
+  if (observed.rollout !== undefined) return stepsAfterTemplateChange(group, stage, observed);
+  const next = METHODS[group.way](group, stage, observed);
+  return stage === 'undo' && stopsFirst(group.way) && awaitsFailedNode(group, observed, next) ? DONE : next;
+}
+
+/**
+ * Whether the undo of a restart cannot go on while a node is down. A pod there never finishes terminating, and only
+ * a ReplicaSet replaces it before that.
+ */
+function awaitsFailedNode(
+  { controller }: Group,
+  { pods, isQuiet, isBlocked }: Observed,
+  { steps: [step] }: Next,
+): boolean {
+  if (!pods.some(isLost)) return false;
+  if (step === undefined) return isQuiet;
+  return step.do === 'evict' && (isBlocked || (isLost(step.pod) && controller.kind !== 'ReplicaSet'));
 }
 
 /**
@@ -29,16 +46,17 @@ export function nextSteps(group: Group, stage: Stage, observed: Observed): Next 
  * so only our copies, gates and extra replicas are removed. The scale-down waits for the end of the rollout, because
  * it could delete Ready pods of both versions.
  */
-export function stepsAfterTemplateChange(
-  { errands: podMoves }: Group,
-  stage: Stage,
-  { pods, extra, isMarked: hasSurgeMark, rollout }: Observed,
-): Next {
-  const ids = new Set(podMoves.map(({ id }) => id));
-  const steps = pods.filter(isLive).flatMap((pod): Step[] => {
-    if (isSpareCopy(pod) && ids.has(moveOf(pod) ?? '')) return [{ do: 'delete', pod }];
-    return isGated(pod) ? [{ do: 'release', pod }] : [];
-  });
+export function stepsAfterTemplateChange(group: Group, stage: Stage, observed: Observed): Next {
+  const { pods, extra, isMarked: hasSurgeMark, rollout } = observed;
+  const ids = new Set(podMovesOf(group).map(({ id }) => id));
+  const live = pods.filter(isLive);
+  const copies = live.filter((pod) => isSpareCopy(pod) && ids.has(moveOf(pod) ?? ''));
+  const steps = [
+    ...(copies.length > 0 ? withdrawalSteps(group, live, copies, wantedPods(observed)) : []),
+    ...live
+      .filter((pod) => isGated(pod) && !copies.includes(pod))
+      .map((pod): Step => ({ do: 'release', pod })),
+  ];
   if (steps.length > 0) return { isDone: false, steps };
   if (!hasSurgeMark || stage === 'arrive') return DONE;
   return extra > 0 && rollout === 'under-way' ? WAIT : { isDone: false, steps: [{ do: 'scale', extra: 0 }] };

@@ -35,6 +35,8 @@ export type Step =
    */
   | { readonly do: 'cheapen'; readonly pod: Pod; readonly isCheap: boolean };
 
+export type PodStep = Extract<Step, { do: 'adopt' | 'delete' | 'cheapen' }>;
+
 /** The part of the cluster that concerns one group. */
 export interface Observed {
   /** The owner's replica count, including our extra replicas; undefined when unknown. */
@@ -47,7 +49,7 @@ export interface Observed {
   readonly isDisturbed: boolean;
   /** Set when the template has changed since the batch began: `through` once all replicas are updated and Ready. */
   readonly rollout?: 'under-way' | 'through' | undefined;
-  /** A disruption budget allows no eviction, however many pods are Ready. */
+  /** A disruption budget allows no eviction, however many pods are Ready. In an undo, any refusal counts. */
   readonly isBlocked: boolean;
   /** All pods of the controller, and the copies that the run has created for it. */
   readonly pods: readonly Pod[];

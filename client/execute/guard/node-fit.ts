@@ -120,8 +120,12 @@ export function podsOf(pod: Pod): ClusterPod[] {
   return known;
 }
 
+const parsedNodes = new WeakMap<Node, ClusterNode>();
+
 export function nodeOf(node: Node): ClusterNode {
-  return readNode(forReader('Node', node), new Warnings());
+  const known = parsedNodes.get(node) ?? readNode(forReader('Node', node), new Warnings());
+  parsedNodes.set(node, known);
+  return known;
 }
 
 /** Wraps an object for the snapshot readers. The API server has validated it, so their errors are ignored. */

@@ -8,18 +8,22 @@ import { MOVABLE, SAFE_TO_EVICT } from '../../../src/kubernetes/pins/annotations
 import { isDoNotDisrupt } from '../../../src/kubernetes/pods/do-not-disrupt.ts';
 import { matches, readSelector } from '../../../src/kubernetes/scheduling/label-selector.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
+import type { Taint, Toleration } from '../../../src/model/scheduling/node-scheduling.ts';
+import { untolerated } from '../../../src/model/scheduling/node-selection.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { evict } from '../act/act.ts';
 import type { BatchContext } from '../context.ts';
 import type { Observed, Stage, Step } from '../decide/step.ts';
 import { Conflict, Irreplaceable, Stuck, Unsafe } from '../errors.ts';
 import { copiesOf } from '../observe/copies.ts';
-import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
+import { getNode, nodeNamed, outageOf, unfitReason } from '../observe/nodes.ts';
 import { isOfOneVersion } from '../observe/owners.ts';
 import { isAvailable, isLive, isReady, nameOf, uidOf } from '../observe/pods.ts';
+import { isFailureFresh, readyNodes } from '../observe/serving.ts';
 import { type Group, podMovesOf, stopsFirst } from '../plan/group.ts';
 import { admissionLoss } from './admission-loss.ts';
 import { assertNoPrimary, recoveringPeer } from './members.ts';
+import { neededPods, wantedPods } from './needed-pods.ts';
 import { successorRefusal } from './successor.ts';
 
 /**
@@ -35,7 +39,8 @@ export async function guardRemovals(
   steps: readonly Step[],
 ): Promise<readonly Step[]> {
   const allowed = withinAvailability(group, observed, steps);
-  if (stage === 'undo' || !allowed.some(isRemoval)) return allowed;
+  if (stage === 'undo' || observed.rollout !== undefined) return guardWithdrawals(batch, group, allowed);
+  if (!allowed.some(isRemoval)) return allowed;
   const { kube } = batch;
   const live = observed.pods.filter(isLive);
   const victims = allowed.flatMap((step) => victimsOf(group, live, step));
@@ -49,6 +54,7 @@ export async function guardRemovals(
   if (
     isWarmingUp ||
     isChanging ||
+    isFailureFresh(batch.nodes.all, kube.now) ||
     recoveringPeer(batch, group, kube.now) !== undefined ||
     (await batch.proxyDelay?.isOver([...copiesOf(group, live).values()], group)) === false ||
     (group.controller.kind === 'StatefulSet' && !(await isOfOneVersion(kube, group)))
@@ -66,6 +72,22 @@ export async function guardRemovals(
   for (const name of names) assertTarget(group, nodes, name);
   assertReplacements(group, live, nodes, batch.autoscalers);
   return allowed;
+}
+
+/** A Ready copy goes only once it is certain that its original's node has not failed unnoticed. */
+async function guardWithdrawals(
+  { kube, nodes }: BatchContext,
+  group: Group,
+  steps: readonly Step[],
+): Promise<readonly Step[]> {
+  const harmless = steps.filter((step) => step.do !== 'scale' && !isReady(removedBy(step) ?? {}));
+  if (harmless.length === steps.length || isFailureFresh(nodes.all, kube.now)) return harmless;
+  for (const name of new Set(podMovesOf(group).map(({ from }) => from)).intersection(readyNodes(nodes.all))) {
+    if (outageOf(await getNode(kube, name)) === undefined) continue;
+    await nodes.relist(kube);
+    return harmless;
+  }
+  return steps;
 }
 
 /** A watch may fail or hang, so the replacements, and a member that is to go, are read from the API server. Newer ones go into the cache. */
@@ -112,16 +134,20 @@ function victimsOf({ errands: podMoves }: Group, live: readonly Pod[], step: Ste
   return step.do === 'adopt' ? live.filter((pod) => podMoves.some(({ uid }) => uid === uidOf(pod))) : [];
 }
 
-/** Drops evictions that would leave fewer Available pods than the owner wants. A recreated workload may lack one. */
+export function removedBy(step: Step): Pod | undefined {
+  return step.do === 'evict' || step.do === 'delete' ? step.pod : undefined;
+}
+
+/** Drops removals that would leave fewer Available pods than the owner wants. A recreated workload may lack one. */
 export function withinAvailability(
   { way: method }: Group,
-  { pods, replicas, extra }: Observed,
+  observed: Observed,
   steps: readonly Step[],
 ): Step[] {
-  const live = pods.filter(isLive);
-  const required = (replicas ?? live.length) - extra - (stopsFirst(method) ? 1 : 0);
-  let spare = live.filter(isReady).length - required;
-  return steps.filter((step) => step.do !== 'evict' || !isReady(step.pod) || spare-- > 0);
+  const victims = steps.flatMap((step) => removedBy(step) ?? []).reverse();
+  const wanted = wantedPods(observed) - (stopsFirst(method) ? 1 : 0);
+  const needed = neededPods(victims, observed.pods.filter(isLive), wanted);
+  return steps.filter((step) => !needed.some((pod) => pod === removedBy(step)));
 }
 
 /** @throws Conflict when an annotation now forbids disrupting the pod */
@@ -145,6 +171,19 @@ function assertTarget({ title }: Group, nodes: readonly Node[], name: string): v
     });
 }
 
+/** The scheduler reads taints only once. A notice of the node's termination may have come since. @throws Conflict */
+function assertTolerated({ title }: Group, nodes: readonly Node[], { spec }: Pod): void {
+  const node = spec?.nodeName ?? '';
+  const taint = untolerated(
+    (nodeNamed(nodes, node)?.spec?.taints ?? []) as Taint[],
+    (spec?.tolerations ?? []) as Toleration[],
+  );
+  if (taint !== undefined)
+    throw new Conflict(
+      `${title} cannot move to ${node}, which has the new taint ${taint.key}:${taint.effect}`,
+    ).blaming({ node, isNodeAtFault: true });
+}
+
 /**
  * @throws Unsafe unless every replacement is on a healthy node and is admitted as its original was
  */
@@ -155,9 +194,12 @@ export function assertReplacements(
   autoscalers?: VerticalAutoscalers,
 ): void {
   const copies = copiesOf(group, live);
+  const originals = new Set(podMovesOf(group).map(({ uid }) => uid));
+  const canTurnBack = !stopsFirst(group.way) && live.some((pod) => originals.has(uidOf(pod)));
   for (const { id, uid } of podMovesOf(group)) {
     const copy = copies.get(id);
     if (copy?.spec?.nodeName !== undefined) assertTarget(group, nodes, copy.spec.nodeName);
+    if (copy && canTurnBack) assertTolerated(group, nodes, copy);
     const original = live.find((pod) => uidOf(pod) === uid);
     const loss = original && copy && admissionLoss(group, original, copy, autoscalers);
     if (loss !== undefined) throw new Irreplaceable(group, loss);

@@ -82,17 +82,21 @@ export function pendingPodsReason(
   around?: Surroundings,
 ): string | undefined {
   if (node.metadata?.deletionTimestamp) return undefined;
-  const taints = node.spec?.taints?.filter(({ key }) => key !== 'node.kubernetes.io/unschedulable') ?? [];
-  const uncordoned = { ...node, spec: { ...node.spec, unschedulable: false, taints } };
+  const open = uncordoned(node);
   const placed: Pod[] = [];
   for (const pod of starved)
     if (
-      obstacleFor(pod, uncordoned, [...pods, ...placed]) === undefined &&
+      obstacleFor(pod, open, [...pods, ...placed]) === undefined &&
       (!around || fitsDomains(pod, node, around))
     )
       placed.push(pod);
   for (const pod of placed) starved.delete(pod);
   return placed.length > 0 ? `the pending pod ${nameOf(placed[0])} needs it` : undefined;
+}
+
+export function uncordoned(node: Node): Node {
+  const taints = node.spec?.taints?.filter(({ key }) => key !== 'node.kubernetes.io/unschedulable') ?? [];
+  return { ...node, spec: { ...node.spec, unschedulable: false, taints } };
 }
 
 export async function currentMinimums(

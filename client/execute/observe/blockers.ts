@@ -10,7 +10,7 @@ import type { BatchContext } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import type { Group } from '../plan/group.ts';
 import { stopsFirst } from '../plan/group.ts';
-import { outageOfNamed } from './nodes.ts';
+import { nodeNamed, outageOfNamed } from './nodes.ts';
 import { podsOfDeployment } from './owners.ts';
 import {
   fatalReason,
@@ -23,6 +23,8 @@ import {
   runningMs,
   uidOf,
 } from './pods.ts';
+import { isLost } from './serving.ts';
+import { startupState } from './startup.ts';
 
 /** Why a group makes no progress. */
 export interface WaitReason {
@@ -34,7 +36,7 @@ export interface WaitReason {
 /** Why pods are not Ready: the replacements in the stage `arrive`, and later all pods that stay. */
 export function waitReasonOf(
   { nodes, pods: allPods, kube }: Pick<BatchContext, 'nodes' | 'pods'> & Partial<Pick<BatchContext, 'kube'>>,
-  { errands: podMoves, way: method }: Group,
+  { errands: podMoves, way: method, controller }: Group,
   stage: Stage,
   { pods, rollout }: Pick<Observed, 'pods' | 'rollout'>,
   deployment: Deployment | undefined,
@@ -50,10 +52,19 @@ export function waitReasonOf(
   const ids = new Set(podMoves.map((podMove) => (stage === 'arrive' ? podMove.id : podMove.uid)));
   const isAwaited = (pod: Pod) =>
     stage === 'arrive' ? ids.has(moveOf(pod) ?? '') : !ids.has(uidOf(pod)) && !isGated(pod);
-  const waiting = pods.filter((pod) => isLive(pod) && !isReady(pod) && isAwaited(pod));
+  // A restart waits for all replicas, and only a ReplicaSet replaces one that is still terminating. Kubernetes
+  // deletes that pod within a minute if its node is gone.
+  const blocksRestart = (pod: Pod): boolean =>
+    stopsFirst(method) &&
+    isLost(pod) &&
+    nodeNamed(nodes.all, pod.spec?.nodeName ?? '') !== undefined &&
+    (isLive(pod) || controller.kind !== 'ReplicaSet');
+  const waiting = pods.filter(
+    (pod) => (isLive(pod) && !isReady(pod) && isAwaited(pod)) || blocksRestart(pod),
+  );
   const reasons = waiting.map((pod) => {
     const { metadata, spec } = pod;
-    const error = isSealedPod(pod) ? 'sealed' : fatalReason(pod);
+    const error = isSealedPod(pod) ? 'sealed' : (fatalReason(pod) ?? startupState(pod));
     const outage = spec?.nodeName === undefined ? undefined : outageOfNamed(nodes.all, spec.nodeName);
     const where =
       spec?.nodeName === undefined ? 'is not scheduled yet' : `is on ${spec.nodeName} and not Available yet`;

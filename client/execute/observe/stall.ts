@@ -17,7 +17,7 @@ export class Stall {
   readonly #stage: Stage;
   #checkedAt = performance.now();
   #reason: WaitReason | undefined;
-  /** A disruption budget allows no eviction, however many pods are Ready. */
+  /** See `Observed`. */
   isBlocked = false;
 
   constructor(batch: BatchContext, group: Group, stage: Stage) {
@@ -58,7 +58,7 @@ export class Stall {
       : (waitReasonOf(this.#batch, this.#group, this.#stage, observed, deployment) ?? this.#recovery());
     this.#reason = reason;
     // A blocked group sends no more evictions, so only a new refusal may change the flag.
-    if (refusal !== undefined) this.isBlocked = reason?.isLasting === true;
+    if (refusal !== undefined) this.isBlocked = reason?.isLasting === true || this.#stage === 'undo';
     if (reason === undefined) return;
     const { title } = this.#group;
     // An undo proceeds despite lasting problems, unless a rollout forbids the scale-down.

@@ -5,8 +5,7 @@ import { objectPath } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
 import type { Observed, Stage } from '../decide/step.ts';
-import { type Group, type PodMove, podMovesOf, revisionOf, stopsFirst } from '../plan/group.ts';
-import { outageOf } from './nodes.ts';
+import { type Group, type PodMove, podMovesOf, revisionOf } from '../plan/group.ts';
 import { isSettled } from './owners.ts';
 import {
   controllerOf,
@@ -15,7 +14,6 @@ import {
   isGated,
   isLive,
   isReady,
-  isSealedPod,
   lastingReason,
   moveOf,
   rejectionOf,
@@ -23,6 +21,7 @@ import {
   uidOf,
   unschedulable,
 } from './pods.ts';
+import { asObserved, asUnready, readyNodes } from './serving.ts';
 
 /** A ReplicaSet reacts to a new replica count within this time. */
 const RESET_REACTION_MS = 3_000;
@@ -101,10 +100,9 @@ export class Watcher {
       this.#controllerReplicas === 0 ||
       (this.#group.deployment !== undefined &&
         (!deployment?.spec?.replicas || deployment.metadata?.deletionTimestamp !== undefined));
-    const healthy = new Set(
-      [...this.#batch.nodes.all].flatMap((node) => (outageOf(node) ? [] : [node.metadata?.name])),
-    );
-    const ignored = this.#ignoredPods();
+    const healthy = readyNodes(this.#batch.nodes.all);
+    // An undo keeps a Ready copy for any replica that is down.
+    const ignored = stage === 'undo' ? [] : this.#ignoredPods();
     const replicas = deployment?.spec?.replicas ?? this.#controllerReplicas;
     return {
       replicas: replicas && replicas - ignored.length,
@@ -133,26 +131,15 @@ export class Watcher {
       .slice(0, unready);
   }
 
-  /**
-   * The pod as decisions should see it. It is terminating once the run has evicted or deleted it. It is Ready
-   * only when Available, unsealed and on a Ready node, because a pod's own status outlasts a lost node.
-   */
-  #effective(pod: Pod, healthy: ReadonlySet<string | undefined>, stage: Stage | undefined): Pod {
+  /** As `asObserved`. A pod is also terminating once the run has removed it, and Ready only when Available. */
+  #effective(pod: Pod, healthy: ReadonlySet<string>, stage: Stage | undefined): Pod {
     const { sentAway, kube } = this.#batch;
-    const { errands: podMoves, minReadySeconds, way: method } = this.#group;
-    if (sentAway.has(uidOf(pod))) return asTerminating(pod);
-    // Originals, and recreated pods during an undo, are exempt from minReadySeconds. As unready pods they
-    // would be evicted at once, although they serve traffic.
-    const isExempt = stage === 'undo' ? stopsFirst(method) : podMoves.some(({ uid }) => uid === uidOf(pod));
-    if (
-      healthy.has(pod.spec?.nodeName) &&
-      !isSealedPod(pod) &&
-      (isExempt || isAvailable(pod, minReadySeconds, kube.now))
-    )
-      return pod;
-    const conditions = pod.status?.conditions?.filter(({ type }) => type !== 'Ready') ?? [];
-    const isLost = pod.status?.phase === 'Running' && !healthy.has(pod.spec?.nodeName);
-    return { ...pod, status: { ...pod.status, conditions, ...(isLost && { phase: 'Unknown' }) } };
+    const { errands: podMoves, minReadySeconds } = this.#group;
+    const observed = asObserved(sentAway.has(uidOf(pod)) ? asTerminating(pod) : pod, healthy);
+    // Originals, and all pods during an undo, are exempt from minReadySeconds. As unready pods they would be
+    // removed at once, although they serve traffic.
+    const isExempt = stage === 'undo' || podMoves.some(({ uid }) => uid === uidOf(pod));
+    return isExempt || isAvailable(pod, minReadySeconds, kube.now) ? observed : asUnready(observed);
   }
 
   /** Resolves at the next change, or after the timeout. */

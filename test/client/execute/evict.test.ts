@@ -50,7 +50,12 @@ async function guarded(target: object, admit: (successor: Pod) => Pod = (success
     if (body.metadata?.name === 'db-0') throw new ApiError(409, 'AlreadyExists', 'taken');
     return admitted;
   };
-  const batch = { kube: store.kube, pods: new Mirror('', pods, '1'), deployments: new Mirror('', [], '1') };
+  const batch = {
+    kube: store.kube,
+    pods: new Mirror('', pods, '1'),
+    nodes: new Mirror('', [], '1'),
+    deployments: new Mirror('', [], '1'),
+  };
   const steps = [{ do: 'evict' as const, pod: pods[0] }];
   return guardRemovals(batch as unknown as BatchContext, GROUP, 'leave', observed(...pods), steps);
 }

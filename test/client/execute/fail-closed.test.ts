@@ -69,6 +69,7 @@ async function mayRemove(store: MemoryKube, pods = store.all<Pod>('pods')): Prom
   const batch = {
     kube: store.kube,
     pods: new Mirror('/api/v1/pods', pods, '1'),
+    nodes: new Mirror('', [], '1'),
     deployments: new Mirror('', [], '1'),
   };
   const observed = { pods, replicas: 1, extra: 0 } as unknown as Observed;

@@ -76,7 +76,12 @@ test('the guard holds an eviction while a peer recovers', async () => {
   };
   const guardAt = (now: number) =>
     guardRemovals(
-      { kube: { now, get }, pods: { all: pods }, deployments: new Map() } as unknown as BatchContext,
+      {
+        kube: { now, get },
+        pods: { all: pods },
+        nodes: { all: [] },
+        deployments: new Map(),
+      } as unknown as BatchContext,
       group,
       'leave',
       { pods, replicas: 3, extra: 0 } as unknown as Observed,

@@ -1,4 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
+import { displacedBy, neededPods, wantedPods } from '../../guard/needed-pods.ts';
 import { copiesOf } from '../../observe/copies.ts';
 import {
   controllerOf,
@@ -11,6 +12,7 @@ import {
   uidOf,
 } from '../../observe/pods.ts';
 import { type Group, hashLabelOf, type PodMove, podMovesOf } from '../../plan/group.ts';
+import type { PodStep } from '../step.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 
 /**
@@ -26,7 +28,9 @@ export function adopt(group: Group, stage: Stage, observed: Observed): Next {
   // During and just after an adoption, the ReplicaSet is choosing the pod to delete.
   const isChoosing = live.length - unadopted.length > (observed.replicas ?? 0);
   if (isChoosing || (unadopted.some((pod) => hasHashLabel(group, pod)) && !observed.isQuiet)) return WAIT;
-  return stage === 'leave' ? adoptNext(group, observed, live, unadopted) : undo(group, live, unadopted);
+  if (stage === 'leave') return adoptNext(group, observed, live, unadopted);
+  const steps = withdrawalSteps(group, live, unadopted, wantedPods(observed));
+  return { isDone: steps.length === 0, steps };
 }
 
 export function hasLowestCost({ metadata }: Pod): boolean {
@@ -98,14 +102,31 @@ function adoptNext(
   return isHealthy && original ? { isDone: false, steps: [{ do: 'evict', pod: original }] } : WAIT;
 }
 
-/** Deletes the unadopted copies and restores the deletion costs. Adopted copies stay as ordinary replicas. */
-function undo({ errands: podMoves }: Group, live: readonly Pod[], unadopted: readonly Pod[]): Next {
-  const originals = live.filter(
-    (pod) => podMoves.some(({ uid }) => uid === uidOf(pod)) && hasLowestCost(pod),
-  );
-  const steps: Step[] = [
-    ...originals.map((pod) => ({ do: 'cheapen' as const, pod, isCheap: false })),
-    ...unadopted.map((pod) => ({ do: 'delete' as const, pod })),
+/**
+ * Deletes unadopted copies, and restores the originals' deletion costs. A copy that the workload needs is adopted
+ * instead, once the costs make the ReplicaSet delete a pod that does not serve.
+ */
+export function withdrawalSteps(
+  group: Group,
+  live: readonly Pod[],
+  unadopted: readonly Pod[],
+  wanted: number,
+): PodStep[] {
+  const needed = neededPods(unadopted, live, wanted);
+  const displaced = displacedBy(needed, live);
+  const originals = live.filter((pod) => podMovesOf(group).some(({ uid }) => uid === uidOf(pod)));
+  const costs = markForRemoval(originals, displaced);
+  const adopted = costs.length > 0 ? [] : needed.filter((pod) => !hasHashLabel(group, pod));
+  return [
+    ...costs,
+    ...adopted.map((pod): PodStep => ({ do: 'adopt', pod })),
+    ...unadopted.filter((pod) => !needed.includes(pod)).map((pod): PodStep => ({ do: 'delete', pod })),
   ];
-  return steps.length > 0 ? { isDone: false, steps } : DONE;
+}
+
+/** Gives the pods to remove the lowest deletion cost, and restores the cost of the other `pods`. */
+export function markForRemoval(pods: readonly Pod[], toRemove: readonly Pod[]): PodStep[] {
+  return [...new Set([...pods, ...toRemove])]
+    .filter((pod) => hasLowestCost(pod) !== toRemove.includes(pod))
+    .map((pod) => ({ do: 'cheapen', pod, isCheap: toRemove.includes(pod) }));
 }

@@ -9,10 +9,11 @@
  * loop performs them and calls again. `replicas` always includes the run's `extra` replicas.
  */
 import type { Pod } from 'kubernetes-types/core/v1';
+import { displacedBy, neededPods } from '../../guard/needed-pods.ts';
 import { copiesOf } from '../../observe/copies.ts';
 import { isGated, isLive, isReady, uidOf } from '../../observe/pods.ts';
 import type { Group, PodMove } from '../../plan/group.ts';
-import { hasLowestCost } from '../adopt/steps.ts';
+import { markForRemoval } from '../adopt/steps.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 import { evictUngated, youngestUnsteered } from '../ungated.ts';
 
@@ -23,7 +24,13 @@ export function scale(group: Group, stage: Stage, observed: Observed): Next {
   const originalUids = new Set(podMoves.map(({ uid }) => uid));
   const originals = live.filter((pod) => originalUids.has(uidOf(pod)));
   const toRemove = stage === 'undo' ? replacementsToUndo(podMoves, observed, live, replacements) : originals;
-  const marking = markForRemoval([...originals, ...replacements.values()], toRemove);
+  const kept = stage === 'undo' ? [...replacements.values()].filter((pod) => !toRemove.includes(pod)) : [];
+  // If the owner scales down while an eviction is under way, the ReplicaSet then deletes that same pod instead of
+  // a second one.
+  const marking = markForRemoval(
+    [...originals, ...replacements.values()],
+    [...toRemove, ...displacedBy(kept, live)],
+  );
   if (marking.length > 0) return { isDone: false, steps: marking };
   if (stage === 'arrive') return startReplacements(podMoves, observed, live, replacements);
   if (stage === 'leave') {
@@ -33,19 +40,10 @@ export function scale(group: Group, stage: Stage, observed: Observed): Next {
       return { isDone: false, steps: [{ do: 'scale', extra: originals.length }] };
     return evictAndScaleDown(podMoves, observed, live, originals, unreplaced);
   }
-  return observed.isBlocked && toRemove.length > 0
-    ? scaleDownByDeletionCost(observed, live, toRemove)
-    : evictAndScaleDown(podMoves, observed, live, toRemove);
-}
-
-/**
- * Gives the pods to remove the lowest deletion cost, and restores the cost of the others. If the owner scales down
- * while an eviction is under way, the ReplicaSet then deletes that same pod instead of a second one.
- */
-function markForRemoval(pods: readonly Pod[], toRemove: readonly Pod[]): Step[] {
-  return pods
-    .filter((pod) => hasLowestCost(pod) !== toRemove.includes(pod))
-    .map((pod) => ({ do: 'cheapen', pod, isCheap: toRemove.includes(pod) }));
+  if (!observed.isBlocked) return evictAndScaleDown(podMoves, observed, live, toRemove);
+  return toRemove.length > 0 && observed.extra > 0
+    ? scaleDownByDeletionCost(observed, toRemove)
+    : evictAndScaleDown(podMoves, observed, live, []);
 }
 
 /**
@@ -140,7 +138,7 @@ function evictAndScaleDown(
 
 /**
  * The replacements that an undo removes. It keeps those needed for the owner's replica count, because
- * originals have already gone or the owner has scaled up.
+ * other pods have gone or do not serve, or the owner has scaled up.
  */
 function replacementsToUndo(
   podMoves: readonly PodMove[],
@@ -149,29 +147,20 @@ function replacementsToUndo(
   replacements: ReadonlyMap<string, Pod>,
 ): Pod[] {
   const liveUids = new Set(live.map(uidOf));
-  const replacementPods = new Set(replacements.values());
-  const otherPods = live.filter((pod) => !replacementPods.has(pod) && !isGated(pod)).length;
-  const needed = Math.max(0, replicas - extra - otherPods);
   // Replacements whose original is gone are kept first.
-  const keptMoves = podMoves
-    .filter(({ id }) => replacements.has(id) && isReady(replacements.get(id) as Pod))
-    .sort((a, b) => Number(liveUids.has(a.uid)) - Number(liveUids.has(b.uid)))
-    .slice(0, needed);
-  const kept = new Set(keptMoves.map(({ id }) => replacements.get(id)));
-  return [...replacementPods].filter((pod) => !kept.has(pod));
+  const copies = podMoves
+    .toSorted((a, b) => Number(liveUids.has(a.uid)) - Number(liveUids.has(b.uid)))
+    .flatMap(({ id }) => replacements.get(id) ?? []);
+  const kept = neededPods(copies, live, replicas - extra);
+  return copies.filter((pod) => !kept.includes(pod));
 }
 
 /**
  * Removes pods when a disruption budget allows no eviction. They have the lowest deletion cost, so it is enough
- * that the Deployment scales down. This waits until the ReplicaSet has seen the cost and the other pods are
- * Ready, because a ReplicaSet deletes unready pods first whatever their cost.
+ * that the Deployment scales down. This waits until the ReplicaSet has seen the cost. It deletes unready pods first
+ * whatever their cost, so a replacement may stay in place of one.
  */
-function scaleDownByDeletionCost(
-  { extra, isQuiet }: Observed,
-  live: readonly Pod[],
-  toRemove: readonly Pod[],
-): Next {
-  const othersAreReady = live.every((pod) => isReady(pod) || toRemove.includes(pod));
-  if (extra < toRemove.length || !isQuiet || !othersAreReady) return WAIT;
-  return { isDone: false, steps: [{ do: 'scale', extra: extra - toRemove.length }] };
+function scaleDownByDeletionCost({ extra, isQuiet }: Observed, toRemove: readonly Pod[]): Next {
+  if (!isQuiet) return WAIT;
+  return { isDone: false, steps: [{ do: 'scale', extra: Math.max(0, extra - toRemove.length) }] };
 }

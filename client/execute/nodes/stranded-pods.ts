@@ -1,0 +1,114 @@
+/** Finds the nodes that a run must keep for the pods of failed nodes. Those pods become Pending only minutes later. */
+
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import { nodesOfGrowingGroups } from '../../../src/kubernetes/groups/autoscaled.ts';
+import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
+import { awaitsSuccessor } from '../../../src/kubernetes/pods/pending.ts';
+import type { Move } from '../../../src/model/plan/slots.ts';
+import { someOf } from '../../../src/planning/report/wording.ts';
+import { podKey } from '../../../src/rules/pod-key.ts';
+import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
+import { listAll } from '../../cluster/resources.ts';
+import type { RunContext } from '../context.ts';
+import { readSurroundings, surroundingsIn } from '../guard/domain-fit.ts';
+import { podsOf } from '../guard/node-fit.ts';
+import { boundTo, unplacedPods } from '../guard/trial-placement.ts';
+import type { Journal } from '../journal/journal.ts';
+import { unfitReason } from '../observe/nodes.ts';
+import { isLive, nameOf } from '../observe/pods.ts';
+import { isOnFailedNode, readyNodes } from '../observe/serving.ts';
+import { approvalOf } from '../plan/approval.ts';
+import { isStarved, uncordoned } from './retention.ts';
+
+type Context = Pick<RunContext, 'kube' | 'journal' | 'say'>;
+
+/** Each trial places all stranded pods. The nodes that are undecided after this many stay. */
+const MAX_TRIALS = 24;
+
+/** The failed nodes for which a run has said that it relies on an autoscaler. */
+const announced = new WeakMap<Journal, string>();
+
+/**
+ * @param leaving the nodes that the run is about to close or remove. Those named for a drain never stay.
+ * @param moves those that are still to come, and take room too
+ * @returns why nodes must stay, by name
+ */
+export async function keptForStranded(
+  context: Context,
+  leaving: readonly string[],
+  known?: Collected,
+  moves: readonly Move[] = [],
+): Promise<Map<string, string>> {
+  const { kube, journal } = context;
+  const { required = [], room } = approvalOf(journal.runSpec);
+  if (leaving.every((name) => required.includes(name))) return new Map();
+  const nodes = known?.all('Node') ?? (await listAll(kube, 'Node'));
+  const pods = known?.all('Pod') ?? (await listAll(kube, 'Pod'));
+  const stranded = await strandedPods(context, nodes, pods);
+  if (stranded.length === 0) return new Map();
+  const waiting = [...stranded, ...pods.filter((pod) => isStarved(pod, 0))];
+  const around = known ? surroundingsIn(known) : { ...(await readSurroundings(kube, waiting)), nodes, pods };
+  const ready = readyNodes(nodes);
+  const kept = new Set(leaving).intersection(ready).difference(new Set(required));
+  const unplacedWith = (staying: ReadonlySet<string>): Pod[] => {
+    const open = nodes.flatMap((node) => {
+      const { name = '' } = node.metadata ?? {};
+      if (staying.has(name)) return uncordoned(node);
+      return leaving.includes(name) || unfitReason(node) ? [] : node;
+    });
+    const made = moves.filter(({ from }) => !staying.has(from));
+    return unplacedPods(waiting, open, { ...around, pods: afterMoves(pods, made, ready) }, room);
+  };
+  const unplaced = unplacedWith(new Set());
+  const hopeless = unplaced.length > 0 ? unplacedWith(kept) : [];
+  if (unplaced.length <= hopeless.length) return new Map();
+  // Sets of nodes are released at once, and halved if that leaves more pods without a place.
+  const sets = [[...kept]];
+  for (const names of sets.values().take(MAX_TRIALS))
+    if (unplacedWith(kept.difference(new Set(names))).length <= hopeless.length)
+      for (const name of names) kept.delete(name);
+    else if (names.length > 1) sets.push(names.slice(0, names.length >> 1), names.slice(names.length >> 1));
+  const why = `pods on failed nodes (${nodesText(stranded)}) need its room`;
+  return new Map(Array.from(kept, (name) => [name, why]));
+}
+
+/** The pods of failed nodes that will get a successor, unless an autoscaler adds a node for it. */
+async function strandedPods(
+  { kube, journal, say }: Context,
+  nodes: readonly Node[],
+  pods: readonly Pod[],
+): Promise<Pod[]> {
+  const ready = readyNodes(nodes);
+  const { ignorePriorityBelow = -Infinity } = journal.runSpec.options;
+  const lost = pods.filter(
+    (pod) =>
+      isOnFailedNode(pod, ready) &&
+      podsOf(pod).some((each) => awaitsSuccessor(each) && each.priority >= ignorePriorityBelow),
+  );
+  if (lost.length === 0) return [];
+  const growing = new Set(
+    nodesOfGrowingGroups(await collectNodeGroups(kube, () => undefined), readNodes(nodes)),
+  );
+  const { replaced = [], stranded = [] } = Object.groupBy(lost, ({ spec }) =>
+    growing.has(spec?.nodeName ?? '') ? 'replaced' : 'stranded',
+  );
+  if (replaced.length > 0 && announced.get(journal) !== nodesText(replaced))
+    say(`Not Ready: ${nodesText(replaced)}. An autoscaler can replace that room, so the run goes on`);
+  announced.set(journal, nodesText(replaced));
+  return stranded;
+}
+
+function nodesText(pods: readonly Pod[]): string {
+  return someOf([...new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))].sort());
+}
+
+/** The pods on Ready nodes, once the moves are made. */
+function afterMoves(pods: readonly Pod[], moves: readonly Move[], ready: ReadonlySet<string>): Pod[] {
+  const targets = new Map(moves.map((move) => [podKey(move), move.to]));
+  return pods
+    .filter((pod) => isLive(pod) && ready.has(pod.spec?.nodeName ?? ''))
+    .map((pod) => {
+      const to = targets.get(nameOf(pod));
+      return to === undefined ? pod : boundTo(pod, to);
+    });
+}

@@ -1,0 +1,71 @@
+/** The moves of a run that break limits on calls while it is under way, and how long they take. */
+
+import type { Move } from '../../../src/model/plan/slots.ts';
+import { ownerKey } from '../../../src/model/replicas/owners.ts';
+import type { Violation } from '../../../src/model/violation.ts';
+import { podKey } from '../../../src/rules/pod-key.ts';
+import { brokenBy } from '../../../src/rules/slot-check.ts';
+import { collect } from '../../cluster/collect.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { readLive } from '../../cluster/source.ts';
+import type { RunSpec } from '../journal/records.ts';
+import { ownersOf, podsByName } from '../observe/lookup.ts';
+import { readySince } from '../observe/pods.ts';
+import { batchesOf } from './batches.ts';
+import { hasCalls } from './broken-limits.ts';
+import { repairInputOf } from './repair-input.ts';
+
+/** For the checks, the proxies and the originals' termination. */
+const BATCH_MS = 30_000;
+/** For a pod without timestamps. */
+const USUAL_START_MS = 60_000;
+/** A pod that became Ready later than this has recovered from a fault, which says nothing about its start. */
+const LONGEST_START_MS = 3_600_000;
+
+/** The workloads of the broken limits, and all that calls and paths connect to them. These may have to move together. */
+export function concernedBy(broken: readonly Violation[], { network }: RunSpec): Set<string> {
+  const { calls = [], paths = [] } = network ?? {};
+  const concerned = new Set(broken.flatMap(({ subject }) => subject.split(' ')).map(ownerKey));
+  const ties = [...calls.map(({ from, to }) => [from, to]), ...paths.map(({ workloads }) => workloads)].map(
+    (tie) => tie.map(ownerKey),
+  );
+  for (const workload of concerned)
+    for (const other of ties.filter((tie) => tie.includes(workload)).flat()) concerned.add(other);
+  return concerned;
+}
+
+/** Estimates the time from the start of a run until its limits hold again. 0 if it never breaks one. */
+export async function timeToRejoin(kube: Kube, runSpec: RunSpec): Promise<number> {
+  if (!hasCalls(runSpec)) return 0;
+  const collected = await collect(kube);
+  const state = await readLive(kube, collected, runSpec.prices);
+  const { snapshot, plannedSlots, options, approval } = repairInputOf(
+    state,
+    runSpec,
+    { slot: 0 },
+    { ungated: undefined },
+  );
+  const exceeded = brokenBy(plannedSlots, snapshot, { ...options, latencyIn: 'copies' }).filter(
+    ({ rule }) => rule === 'latency' || rule === 'path-latency',
+  );
+  const concerned = concernedBy(exceeded, runSpec);
+  const last = plannedSlots.findLastIndex(({ moves }) =>
+    moves.some(({ workload }) => concerned.has(ownerKey(workload))),
+  );
+  const durationOf = (move: Move): number => {
+    const pod = podsByName(collected).get(podKey(move)) ?? {};
+    const start =
+      readySince(pod) - Date.parse(pod.status?.startTime ?? pod.metadata?.creationTimestamp ?? '');
+    const { minReadySeconds = 0 } = ownersOf(collected, pod).set?.spec ?? {};
+    return (start >= 0 && start <= LONGEST_START_MS ? start : USUAL_START_MS) + 1000 * minReadySeconds;
+  };
+  return plannedSlots
+    .slice(0, last + 1)
+    .flatMap(({ moves }) =>
+      batchesOf(moves, collected, approval.batchSize, undefined, { sources: approval.nodesPerBatch }),
+    )
+    .reduce(
+      (sum, moves) => sum + BATCH_MS + Math.max(...moves.map(durationOf)),
+      Math.max(0, last) * (runSpec.terms?.soak ?? 0),
+    );
+}

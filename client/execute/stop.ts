@@ -1,0 +1,71 @@
+/** What a client does when it stops before the end of its run. */
+
+import type { Kube } from '../cluster/kube.ts';
+import { listAll } from '../cluster/resources.ts';
+import { withConnection } from '../terminal/command-line.ts';
+import { withdrawCopies } from './act/withdraw-copies.ts';
+import type { Journal } from './journal/journal.ts';
+import { isSweeperAlive } from './journal/sweeper-lease.ts';
+import { markNode } from './nodes/apply-marks.ts';
+import { cordonedBy } from './nodes/cordon.ts';
+import { shieldedNodes } from './nodes/shield.ts';
+import { isLive, isSpareCopy } from './observe/pods.ts';
+import { podMovesOf, stopsFirst } from './plan/group.ts';
+import { sayLeftBehind } from './status/left-behind.ts';
+import { shieldText } from './status/report.ts';
+
+/**
+ * Withdraws the batch's copies, unless a sweeper will. Without a controller they would outlive rollouts, and block
+ * drains. Restarts stay as they are, because undoing one may evict a pod.
+ */
+export async function withdrawUnswept(
+  kube: Kube,
+  journal: Journal,
+  say: (line: string) => void,
+): Promise<void> {
+  const {
+    underWay,
+    progress: { stage, paused },
+  } = journal;
+  if (underWay === undefined || stage === undefined) return;
+  const { copied = [], others = [] } = Object.groupBy(underWay.groups, ({ way: method }) =>
+    method === 'adopt' ? 'copied' : 'others',
+  );
+  if (
+    copied.length === 0 ||
+    (await isSweeperAlive(
+      kube,
+      copied.map(({ namespace }) => namespace),
+    ))
+  )
+    return;
+  if (stage === 'leave' && !(await listAll(kube, 'Pod')).some((pod) => isLive(pod) && isSpareCopy(pod)))
+    return;
+  say('No sweeper runs, so the copies in progress are withdrawn');
+  await journal.write({ stage: 'undo', paused });
+  if (!(await withdrawCopies(kube, copied))) return;
+  if (others.some(({ way: method }) => stage !== 'arrive' || !stopsFirst(method))) return;
+  const sources = new Set(underWay.groups.flatMap(podMovesOf).map(({ from }) => from));
+  await Promise.all(Array.from(sources, (name) => markNode(kube, name, 'open', { journal })));
+  await journal.write({ stage: undefined, paused }, { ...underWay, groups: [] });
+}
+
+/** After a pause or an error, the run still exists, and so do its cordons. */
+export async function sayWhatRemains(
+  kube: Kube,
+  journal: Journal,
+  say: (line: string) => void,
+  isAttended: boolean,
+): Promise<void> {
+  const { progress, runSpec } = journal;
+  await sayLeftBehind({ kube, journal, say }).catch((error: Error) =>
+    say(`Warning: cannot check for copies and broken limits: ${error.message}`),
+  );
+  const cordoned = await cordonedBy(kube, progress.run).catch(() => []);
+  const until = runSpec.approval?.required?.length ? '' : ' until the run ends';
+  if (cordoned.length > 0) say(`Cordoned${until}: ${cordoned.join(', ')}`);
+  if (!isAttended) return;
+  const shielded = await shieldedNodes(kube).catch(() => []);
+  if (shielded.length > 0) say(shieldText(shielded));
+  say(`Next: kubectl restow resume, rollback or abort${withConnection(kube.connection)}`);
+}
