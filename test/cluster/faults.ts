@@ -8,6 +8,22 @@ export async function loseNode(api: Api, name: string): Promise<void> {
   await api.patch(`/api/v1/nodes/${name}`, { metadata: { labels: { [ALIVE]: null } } });
 }
 
+/** Loses a node, and writes at once what the node controller would find after 50 seconds. */
+export async function failNode(api: Api, name: string): Promise<void> {
+  const path = `/api/v1/nodes/${name}`;
+  const since = new Date().toISOString().replace(/\.\d+/, '');
+  const conditions = [
+    { type: 'Ready', status: 'Unknown', lastHeartbeatTime: since, lastTransitionTime: since },
+  ];
+  await loseNode(api, name);
+  await until(`${name} is unreachable`, async () => {
+    // kwok makes the node Ready again until it has seen the label go.
+    type Node = KubernetesObject & { spec: { taints?: { key: string }[] } };
+    await api.patch(`${path}/status`, { status: { conditions } });
+    return (await api.get<Node>(path)).spec.taints?.some(({ key }) => key.endsWith('/unreachable')) === true;
+  });
+}
+
 /** Brings a lost node back. */
 export async function findNode(api: Api, name: string): Promise<void> {
   await api.patch(`/api/v1/nodes/${name}`, { metadata: { labels: { [ALIVE]: 'true' } } });

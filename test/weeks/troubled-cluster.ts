@@ -1,6 +1,6 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { Random } from '../generate/random.ts';
-import { isUnschedulable, isUp, MINUTE } from './cluster.ts';
+import { isUnschedulable, isUp, MINUTE, nameOf } from './cluster.ts';
 import { type LivePod, OrdinaryCluster } from './ordinary/cluster.ts';
 import { KARPENTER_POOL } from './ordinary/objects.ts';
 import { ZONES } from './ordinary/placement.ts';
@@ -14,12 +14,71 @@ export class TroubledCluster extends OrdinaryCluster {
   readonly refusing = new Set<string>();
   /** Told of each replacement that fails. */
   onFailure: (cause: string, pod: Pod) => void = () => undefined;
+  /** Told of each pod that is about to be deleted. */
+  onRemoval: (pod: Pod) => void = () => undefined;
+  /** The nodes that are down, each with the time at which its pods stop claiming to be Ready. */
+  readonly down = new Map<string | undefined, number>();
   readonly #hasAutoscaler: boolean;
   #added = 0;
 
   constructor(random: Random, hasAutoscaler: boolean) {
     super(random, LONGEST_START_S);
     this.#hasAutoscaler = hasAutoscaler;
+    const remove = this.store.remove.bind(this.store);
+    this.store.remove = (object: Pod, plural) => {
+      if (object.kind === 'Pod') this.onRemoval(object);
+      if (!this.down.has(object.spec?.nodeName)) return remove(object, plural);
+      // Only its kubelet can finish a pod's termination.
+      this.store.put({
+        ...object,
+        metadata: { deletionTimestamp: new Date().toISOString(), ...object.metadata },
+      });
+    };
+  }
+
+  override get pods(): Pod[] {
+    return super.pods.filter(
+      ({ metadata, spec }) => !(metadata?.deletionTimestamp && this.down.has(spec?.nodeName)),
+    );
+  }
+
+  serves(pod: Pod): boolean {
+    return isUp(pod) && !this.down.has(pod.spec?.nodeName);
+  }
+
+  /**
+   * Takes a node down. Its pods linger for five minutes, and then stay terminating.
+   * @param noticedMs until the node is not Ready
+   * @param staleMs from then until its pods are not Ready
+   */
+  fail(name: string, noticedMs = 0, staleMs = 0): void {
+    this.down.set(name, Date.now() + noticedMs + staleMs);
+    const whileDown = (delay: number, act: () => void) =>
+      this.after(delay, () => this.down.has(name) && act());
+    whileDown(noticedMs, () => this.#report(name, 'Unknown'));
+    whileDown(noticedMs + staleMs, () => this.reconcile());
+    whileDown(5 * MINUTE, () => {
+      for (const pod of this.pods) if (pod.spec?.nodeName === name) this.store.remove(pod);
+    });
+    this.playEvents();
+  }
+
+  recover(name: string): void {
+    this.down.delete(name);
+    this.#report(name, 'True');
+    for (const pod of this.pods.filter(({ spec }) => spec?.nodeName === name))
+      if (pod.metadata?.deletionTimestamp) this.store.remove(pod);
+      else
+        this.store.put({
+          ...pod,
+          status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
+        });
+  }
+
+  #report(name: string, status: string): void {
+    const conditions = [{ type: 'Ready', status, lastTransitionTime: new Date().toISOString() }];
+    for (const node of this.nodes.filter((each) => nameOf(each) === name))
+      this.store.put({ ...node, status: { ...node.status, conditions } });
   }
 
   addNode(
@@ -60,6 +119,12 @@ export class TroubledCluster extends OrdinaryCluster {
   }
 
   override reconcile(): void {
+    for (const pod of this.down.size > 0 ? this.pods.filter(isUp) : [])
+      if ((this.down.get(pod.spec?.nodeName) ?? Infinity) <= Date.now())
+        this.store.put({
+          ...pod,
+          status: { ...pod.status, conditions: [{ type: 'Ready', status: 'False' }] },
+        });
     super.reconcile();
     const mayLaunch = this.#hasAutoscaler && this.launching.length === 0 && this.machines.size < MAX_NODES;
     if (mayLaunch && this.pods.some(isUnschedulable)) this.addNode(4, { delay: 1.5 * MINUTE });

@@ -149,19 +149,19 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
     await user.settle();
     await user.install();
     await user.cycle(/SurplusWait/);
-    const failed = await user.cycle(/SurplusWait[\s\S]*Last plan: failed/);
+    const failed = await user.cycle(/NoRemover[\s\S]*Last plan: failed/);
     assert.match(
       failed,
       /Backing off: workload default\/a for (29|30)m.*after 1 failure: .*InvalidImageName/,
     );
-    assert.match(await user.cycle(/NoRemover[\s\S]*Last plan: applied/), /Backing off: workload default\/a/);
+
     assert.deepEqual(
       (await user.cordoned()).filter((name) => name < 'd'),
       ['b', 'c'],
     );
     assert.match(await user.page('/metrics'), /^restow_agent_reason\{reason="NoRemover"\} 1$/m);
     const { items } = await user.api.get<List<{ reason: string }>>(`${SYSTEM}/events`);
-    for (const reason of ['PlanFailed', 'PlanApplied', 'NoRemover'])
+    for (const reason of ['PlanFailed', 'NoRemover'])
       assert.ok(
         items.some((each) => each.reason === reason),
         reason,

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { cleanUpAbandoned } from '../../../client/agent/abandoned-run.ts';
+import type { AgentConfig } from '../../../client/agent/config.ts';
 import { apply } from '../../../client/commands/apply.ts';
 import type { Command } from '../../../client/commands/command.ts';
 import { plan } from '../../../client/commands/plan.ts';
@@ -74,13 +75,13 @@ export class Site {
   }
 
   /** Replaces the agent as a rollout does. */
-  async startAgent(config: object, policy: object = {}): Promise<void> {
+  async startAgent(config: object, policy: object = {}, edit?: (config: AgentConfig) => void): Promise<void> {
     process.emit('SIGTERM', 'SIGTERM');
     await this.wait(0.5, () => !this.agent.isWorking);
     this.agent.stop();
     const all = { mode: 'automatic', ...config, policy: { surplusFor: '2m', ...policy } };
     this.agent = new SimulatedAgent(this.store, all, this.#say);
-    this.agent.restart();
+    this.agent.restart(edit);
   }
 
   async wait(minutes: number, isOver: () => unknown = () => false): Promise<void> {

@@ -183,6 +183,11 @@ export class OrdinaryCluster {
     return this.store.all<Pod>('pods').filter(({ metadata }) => metadata?.labels?.['app'] === name);
   }
 
+  /** A terminating pod still holds its name. */
+  #isTaken(app: App, name: string): boolean {
+    return this.#podsOf(app).some((pod) => nameOf(pod) === name && pod.status?.phase !== 'Failed');
+  }
+
   #isNew({ metadata }: Node | Pod): boolean {
     return this.#seen.size < this.#seen.add(metadata?.uid).size;
   }
@@ -213,7 +218,7 @@ export class OrdinaryCluster {
     const pods = kind === 'Deployment' ? all.filter(({ metadata }) => metadata?.labels?.[HASH]) : all;
     const old = pods.filter(({ metadata }) => (metadata?.labels?.[HASH] ?? `${revision}`) !== `${revision}`);
     const counts = { current: pods.length - old.length, old: old.length, ready: pods.filter(isUp).length };
-    const state = `${replicas} ${revision} ${counts.current} ${counts.old} ${counts.ready}`;
+    const state = `${replicas} ${revision} ${counts.current} ${counts.old} ${counts.ready} ${kind === 'StatefulSet' && this.#podsOf(app).length}`;
     const hasOrphan = pods.some(
       ({ metadata }) => metadata?.ownerReferences && !metadata.ownerReferences[0].controller,
     );
@@ -229,7 +234,7 @@ export class OrdinaryCluster {
       );
     else
       for (let i = 0; i < replicas; i++)
-        if (!pods.some((pod) => nameOf(pod) === `${name}-${i}`)) this.#create(app, `${name}-${i}`);
+        if (!this.#isTaken(app, `${name}-${i}`)) this.#create(app, `${name}-${i}`);
     if (this.store.changes !== changes) this.#written.delete(name);
   }
 

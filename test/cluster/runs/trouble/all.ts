@@ -9,27 +9,22 @@ import { ROLLOUTS } from './rollouts.ts';
 import { SCALING } from './scaling.ts';
 import { type Ending, meet, type Trouble } from './trouble.ts';
 
-/** The faults in which all nodes stay healthy. */
-const USUAL: readonly Trouble[] = [
+const TROUBLES: readonly Trouble[] = [
   ...SCALING,
   ...ROLLOUTS,
   ...NO_START,
   ...BUDGET,
   ...API_SERVER,
   ...EXECUTORS,
+  ...LOST_NODES,
 ];
 const ENDINGS: readonly Ending[] = ['resume', 'rollback', 'abort'];
 
 /** @param isFull every fault with every ending of a paused run; otherwise the quick faults with one ending each */
 export async function testTrouble(cases: Cases, isFull: boolean): Promise<void> {
-  await play(cases, new Bed(), USUAL, isFull);
-  // These need a short node timeout, which on a busy machine could also hit healthy nodes.
-  if (isFull) await play(cases, new Bed({ silence: 15 }), LOST_NODES, isFull);
-}
-
-async function play(cases: Cases, bed: Bed, troubles: readonly Trouble[], isFull: boolean): Promise<void> {
+  const bed = new Bed();
   try {
-    for (const trouble of troubles)
+    for (const trouble of TROUBLES)
       for (const ending of endingsOf(trouble, isFull)) await meet(cases, bed, trouble, ending);
   } finally {
     await bed.stop();

@@ -1,10 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Trouble } from './trouble.ts';
 
+/** A run needs about 400 when every second one is refused. */
+const MOST_REQUESTS = 600;
+/** The matching requests of the latest storm. */
+let asked = 0;
+
 /** Fails every second matching request for the rest of the run. */
 function storm(code: number, isMeant: (method: string, url: string) => boolean): Trouble['strike'] {
   return async ({ proxy }) => {
-    let asked = 0;
+    asked = 0;
     proxy.refuse = (method, url) => (isMeant(method, url) && asked++ % 2 === 0 ? code : undefined);
     return undefined;
   };
@@ -39,5 +44,8 @@ export const API_SERVER: readonly Trouble[] = [
     name: 'every second request is one too many (429)',
     at: 'arrive',
     strike: storm(429, () => true),
+    // Each refusal asks for a second's wait, so the time says little.
+    seconds: Infinity,
+    check: async () => (asked <= MOST_REQUESTS ? [] : [`the client sent ${asked} requests`]),
   },
 ];

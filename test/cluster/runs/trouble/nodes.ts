@@ -1,4 +1,5 @@
-import { findNode, loseNode } from '../../faults.ts';
+import { failNode, findNode } from '../../faults.ts';
+import { nodeObject } from '../../scene.ts';
 import type { Trouble } from './trouble.ts';
 
 const changes = /^nodes \/\w+ is another.*(restow.test\/alive|unreachable|not-ready)/;
@@ -10,18 +11,20 @@ export const LOST_NODES: readonly Trouble[] = [
     at: 'arrive',
     strike: async ({ api, moves }) => {
       const to = moves[0]?.to ?? '';
-      await loseNode(api, to);
+      await failNode(api, to);
       return () => findNode(api, to);
     },
     reason: /not Ready/,
-    lost: { 'default/bystander': 3 },
+    lost: { 'default/web': 1, 'default/bystander': 3 },
+    // A Ready copy stays in place of a replica on the failed node.
+    isAnywhere: true,
     changes,
   },
   {
     name: 'the node dies from which replicas go',
     at: 'arrive',
     strike: async ({ api }) => {
-      await loseNode(api, 'dear');
+      await failNode(api, 'dear');
       return () => findNode(api, 'dear');
     },
     reason: /dear, which is not Ready/,
@@ -31,12 +34,15 @@ export const LOST_NODES: readonly Trouble[] = [
   {
     name: 'a node dies that has nothing to do with it',
     at: 'arrive',
-    strike: async ({ api, moves }) => {
-      const other = ['cheap', 'spare'].find((name) => moves.every(({ to }) => to !== name)) ?? '';
-      await loseNode(api, other);
-      return () => findNode(api, other);
+    prepare: (api) =>
+      api.post(
+        '/api/v1/nodes',
+        nodeObject({ name: 'aside', pricePerHour: '9', allocatable: { cpu: '1', memory: '1Gi' } }),
+      ),
+    strike: async ({ api }) => {
+      await failNode(api, 'aside');
+      return () => findNode(api, 'aside');
     },
-    lost: { 'default/web': 1, 'default/bystander': 1 },
     changes,
   },
 ];

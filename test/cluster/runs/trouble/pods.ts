@@ -44,6 +44,7 @@ export const NO_START: readonly Trouble[] = [
   {
     name: 'an image name is invalid',
     quick: 'rollback',
+    flags: ['--strict'],
     at: 'arrive',
     strike: ({ cluster }) => sabotage(cluster, { [FAULT.waiting]: 'InvalidImageName' }),
     reason: /InvalidImageName/,
