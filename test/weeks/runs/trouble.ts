@@ -1,12 +1,18 @@
 /** Fixed cases of failed nodes, clients that stop, workloads that cannot start, and applications that are halfway. */
 
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { agentConfig } from '../../../client/agent/config.ts';
+import { Orders } from '../../../client/agent/orders.ts';
+import { ClaimLost, type Service } from '../../../client/agent/service.ts';
 import { abort } from '../../../client/commands/abort.ts';
 import { apply } from '../../../client/commands/apply.ts';
+import type { Command } from '../../../client/commands/command.ts';
 import { commit } from '../../../client/commands/commit.ts';
 import { drain } from '../../../client/commands/drain.ts';
 import { resume } from '../../../client/commands/resume.ts';
 import { rollback } from '../../../client/commands/rollback.ts';
+import { clock } from '../agent.ts';
 import { MINUTE, nameOf } from '../cluster.ts';
 import type { Story } from '../marks/site.ts';
 import { PLAN_ENDED } from '../marks/site.ts';
@@ -56,6 +62,36 @@ async function assertAllRun({ site }: Scene): Promise<void> {
     site.cluster.pending.map(({ pod }) => nameOf(pod)),
     [],
   );
+}
+
+/** Lets the agent apply a migration that a mock of the service has approved. */
+async function applyApproved(scene: Scene, policy: object, renew = async () => {}): Promise<void> {
+  const { site } = scene;
+  const plan = await scene.plan('--latency-in end --network', TIES);
+  const config = agentConfig(
+    scene.write('agent.json', { mode: 'automatic', policy: { namespaces: ['*'], ...policy } }),
+  );
+  const service = {
+    approved: async () => ({ id: 'one' }),
+    targets: async () => ({}),
+    claim: async () => 1,
+    plan: async () => plan,
+    end: async () => {},
+    renew,
+  };
+  const run: Command['run'] = async (_, terminal) => {
+    const { kubeconfig } = site.agent;
+    const orders = new Orders(
+      site.store.kube,
+      { kubeconfig },
+      config,
+      service as unknown as Service,
+      terminal,
+    );
+    while ((await orders.next(new AbortController().signal)) !== 'ended') await sleep(1000);
+    return 0;
+  };
+  await site.run({ ...abort, run });
 }
 
 const UNDOS: Record<string, (scene: Scene) => Promise<unknown>> = {
@@ -266,6 +302,44 @@ export const TROUBLE: readonly Story[] = [
     await site.wait(5, () => site.count(PLAN_ENDED));
     assert.deepEqual([site.inUse, site.count(/automatic applied/)], ['xy', 1]);
   }),
+  story(
+    'the agent takes a migration back that outlasts its overtime',
+    REGIONS,
+    APPLICATION,
+    async (scene) => {
+      for (const each of scene.site.cluster.pods)
+        scene.editPod(each, {
+          containers: [{ ...each.spec?.containers[0], startupProbe: { failureThreshold: 360 } }],
+        });
+      const starts = [45 * MINUTE];
+      scene.site.cluster.startMsOf = () => starts.pop();
+      await applyApproved(scene, { windows: ['23:00-00:15 UTC'] });
+      scene.assertSaid(/Rolling back: 1 move/);
+      assert.deepEqual([scene.site.inUse, splitCalls(scene)], ['abcxy', []]);
+    },
+  ),
+  story(
+    'an approved migration waits for a window that is long enough',
+    REGIONS,
+    APPLICATION,
+    async (scene) => {
+      scene.site.cluster.onMove = () => assert.ok(clock.now >= Date.parse('2026-01-05T00:20Z'));
+      const closing = new Date(clock.now + 2 * MINUTE).toISOString().slice(11, 16);
+      await applyApproved(scene, { windows: [`23:00-${closing} UTC`, '00:20-01:00 UTC'] });
+      assert.equal(scene.site.inUse, 'xy');
+    },
+  ),
+  story(
+    'a rejection ends a migration where it is, and names the limits',
+    REGIONS,
+    APPLICATION,
+    async (scene) => {
+      scene.site.cluster.startMsOf = () => MINUTE;
+      await applyApproved(scene, {}, () => Promise.reject(new ClaimLost('rejected')));
+      scene.assertSaid(/Incomplete: 1 of 3 slots.*break the rule latency/);
+      assert.deepEqual([scene.site.hasRun, scene.site.count(/Rolling back/)], [false, 0]);
+    },
+  ),
   story(
     'the agent advises policy.rebalance for a missed limit, which then meets it',
     REGIONS,
