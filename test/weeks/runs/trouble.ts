@@ -178,22 +178,32 @@ export const TROUBLE: readonly Story[] = [
     ),
   ),
   story('a plan keeps room for the pods of a failed node, and still saves', SIX, HALF_FULL, async (scene) => {
-    scene.site.cluster.fail('d');
+    for (const name of 'de') scene.site.cluster.fail(name);
     await scene.plan('--pack');
-    scene.assertSaid(/Not Ready: d\. The plan keeps room for the pods there/);
-    assert.deepEqual([await scene.apply(), scene.site.cordoned.length], [0, 2]);
+    scene.assertSaid(/Not Ready: d, e\. The plan keeps room for the pods there/);
+    assert.deepEqual([await scene.apply(), scene.site.cordoned.length], [0, 1]);
     await assertAllRun(scene);
     await scene.plan('--pack');
-    scene.assertSaid(/Not Ready: d\. 730 USD a month of the saving is only the removal of failed nodes/);
+    scene.assertSaid(/Not Ready: d, e\. 1,460 USD a month of the saving is only the removal of failed nodes/);
     assert.equal(await scene.run(drain, 'd', '--yes', '--evict-rest', '--skip-wait-for-delete-timeout=1'), 0);
+  }),
+  story('a run cordons no node that the pods of a failed one need', SIX, HALF_FULL, async (scene) => {
+    const { site } = scene;
+    await scene.plan('--pack');
+    await scene.apply('--slots=0');
+    for (const name of 'ab') site.cluster.fail(name);
+    for (const name of 'def') await scene.start(`late-${name}`, name, 1900);
+    site.watch = () => assert.ok(!site.cordoned.includes('c'));
+    assert.equal(await scene.run(resume, '--drain-timeout=0'), 1);
+    scene.assertSaid(/c stays: pods on failed nodes \(a, b\) need its room/);
   }),
   story('the agent keeps room for the pods of a failed node', SIX, HALF_FULL, async (scene) => {
     const { site } = scene;
     site.cluster.startMsOf = () => 5000;
-    site.cluster.fail('d');
-    await site.startAgent({}, { reserve: 'none', surplusFor: '0s' });
+    for (const name of 'de') site.cluster.fail(name);
+    await site.startAgent({}, { maxUnreadyNodes: '50%', reserve: 'none', surplusFor: '0s' });
     await site.until(PLAN_ENDED);
-    assert.deepEqual([site.count(/automatic applied/), site.cordoned.length], [1, 2]);
+    assert.deepEqual([site.count(/automatic applied/), site.cordoned.length], [1, 1]);
   }),
   {
     ...story('a run goes on where an autoscaler replaces a failed node', SIX, HALF_FULL, async (scene) => {
