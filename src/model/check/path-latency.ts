@@ -14,7 +14,9 @@ export function pathLatency({
   deployment: indexed,
   options: { latencyIn },
   replay,
-}: CheckContext): Violation[] {
+}: Pick<CheckContext, 'deployment' | 'replay'> & {
+  options: Pick<CheckContext['options'], 'latencyIn'>;
+}): Violation[] {
   const { paths } = indexed;
   if (paths.length === 0) return [];
   const places = new Places(indexed);
@@ -51,7 +53,7 @@ function excessOf({ network }: IndexedSnapshot, path: LimitedPath, places: Place
 }
 
 /** Locations with a copy of each workload, slot by slot. */
-class Places {
+export class Places {
   readonly #indexed: IndexedSnapshot;
   /** Copies by location, [workload]. Built lazily. */
   readonly #copies = new Map<number, Map<number, number>>();
