@@ -7,7 +7,7 @@ import { keepsAllNodes } from '../../src/model/options/goals.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { totalReplicas } from '../../src/model/replicas/placement.ts';
 import { memoized } from '../../src/model/values/memoized.ts';
-import { fasterCalls } from '../../src/planning/report/call-offers.ts';
+import { fasterCalls, withRepair } from '../../src/planning/report/call-offers.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { completeReport } from '../../src/planning/report/report.ts';
 import { planWithoutReserve } from '../../src/planning/report/resilience.ts';
@@ -51,6 +51,7 @@ export async function localReport(
   };
   try {
     await fasterCalls(first, rehearse);
+    await withRepair(first, rehearse);
     await furtherSteps(first, rehearse);
     await planWithoutReserve(first, rehearse);
     return await completeReport(first, async (request) => {

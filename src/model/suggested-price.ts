@@ -1,4 +1,5 @@
 /** Nobody can guess a `communicationPrice`, so a plan with slow calls suggests one. */
+
 import { billOf } from './bill/statement.ts';
 import { formatMoney, MONEY_SCALE } from './decimal.ts';
 import { ErrorList } from './input/error-list.ts';
@@ -7,6 +8,7 @@ import { type Goal, goalOf } from './options/goals.ts';
 import { DEFAULT_LATENCY_FLOOR } from './options/keep-latency.ts';
 import { NOTICEABLE_MICROSECONDS } from './plan/network.ts';
 import type { Plan, Warning } from './plan.ts';
+import { PINNED_ENDS, repairAdvice } from './repair-advice.ts';
 import type { Snapshot } from './snapshot.ts';
 
 /** The goals and strategies that weigh communication against the bill. */
@@ -46,23 +48,30 @@ export function suggestedPrice(snapshot: Snapshot, plan: Plan): string | undefin
   return undefined;
 }
 
-function adviceOn(snapshot: Snapshot, plan: Plan): string {
+function adviceOn(snapshot: Snapshot, plan: Plan, { code }: Warning): string {
+  if (code === 'missed-latency') return repairAdvice(snapshot, plan);
   const price = suggestedPrice(snapshot, plan);
   return price ? ` To weigh faster calls against the bill, set communicationPrice to ${price}.` : '';
 }
 
-function reworded({ warnings }: Plan, change: (message: string) => string): Warning[] {
-  return warnings.map((each) => (isAboutLatency(each) ? { ...each, message: change(each.message) } : each));
+function reworded(
+  snapshot: Snapshot,
+  plan: Plan,
+  change: (message: string, advice: string) => string,
+): Warning[] {
+  return plan.warnings.map((each) =>
+    isAboutLatency(each) ? { ...each, message: change(each.message, adviceOn(snapshot, plan, each)) } : each,
+  );
 }
 
-/** The plan, with the suggested price in its warnings about latency. */
+/** The plan, with a remedy in each of its warnings about latency: the suggested price, or a repair. */
 export function withPriceAdvice(snapshot: Snapshot, plan: Plan): Plan {
-  const advice = adviceOn(snapshot, plan);
-  return { ...plan, warnings: reworded(plan, (message) => message + advice) };
+  return { ...plan, warnings: reworded(snapshot, plan, (message, advice) => message + advice) };
 }
 
-/** The plan's warnings for a report, which tries the price instead of advising it. */
+/** The plan's warnings for a report, which tries the remedies instead of advising them. */
 export function withoutPriceAdvice(snapshot: Snapshot, plan: Plan): Warning[] {
-  const advice = adviceOn(snapshot, plan);
-  return reworded(plan, (message) => message.replace(advice, ''));
+  return reworded(snapshot, plan, (message, advice) =>
+    advice === PINNED_ENDS ? message : message.replace(advice, ''),
+  );
 }

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { CHATTY, CROWDED, LATE, MISSED_PATH, NOISY } from '../generate/regions.ts';
+import { tiedPair } from '../generate/tied-pair.ts';
+import { tightLimit } from '../generate/tight-limit.ts';
 import { DUMP, NETWORK } from '../generate/two-regions.ts';
 import { asForm, asJson, json, ROUTES, send } from './planning-routes.ts';
 
@@ -70,7 +72,7 @@ test("a request's network amends the snapshot's calls, or replaces them with a w
   expect((await post({ amend: [] })).status).toBe(422);
 });
 
-test("a plan's warning names the price that its report tries", async () => {
+test("a plan's warning names the remedy that its report tries", async () => {
   const { fasterCalls } = await json(send('POST', 'reports', asJson(MISSED_PATH)));
   expect(fasterCalls).toMatchObject({
     monthlyBill: '438',
@@ -79,12 +81,12 @@ test("a plan's warning names the price that its report tries", async () => {
     limits: 1,
     limitsMet: 1,
   });
-  for (const [snapshot, code, price] of [
-    [MISSED_PATH, 'missed-latency', fasterCalls.options.communicationPrice],
-    [CROWDED, 'slower-calls', '0.0000001'],
-  ]) {
+  for (const [snapshot, code, advice] of [
+    [MISSED_PATH, 'missed-latency', 'set repair to true.'],
+    [CROWDED, 'slower-calls', 'communicationPrice to 0.0000001.'],
+  ] as const) {
     const { warnings } = await ROUTES['plans'](asJson(snapshot));
-    expect(warnings.find((each) => each.code === code)?.message).toContain(`communicationPrice to ${price}.`);
+    expect(warnings.find((each) => each.code === code)?.message).toContain(advice);
   }
   const offered = await ROUTES['plans'](asJson({ snapshot: MISSED_PATH, options: fasterCalls.options }));
   expect(offered).toMatchObject({ objective: { moves: 2 }, network: { missed: [] } });
@@ -97,4 +99,29 @@ test('the reports of a dump and of a job have their offers', async () => {
   const { id } = await json(send('POST', 'jobs', asJson(NOISY)));
   const { higherFloor } = await json(send('GET', `jobs/${id}/report`));
   expect(higherFloor).toMatchObject({ monthlySaving: '292', options: { latencyFloorMicroseconds: 2200 } });
+});
+
+test('a report offers a gradual move, whose plan warns of slow calls', async () => {
+  const { gradualMove } = await json(send('POST', 'reports', asJson(tiedPair())));
+  expect(gradualMove).toMatchObject({
+    monthlyCost: '-730',
+    limitsExceeded: 1,
+    options: { latencyIn: 'end' },
+  });
+  const plan = await ROUTES['plans'](asJson({ snapshot: tiedPair(), options: gradualMove.options }));
+  expect(plan.cost.after).toBe('1');
+  expect(plan.warnings).toContainEqual(
+    expect.objectContaining({ code: 'conversion', cause: 'slow-during-moves' }),
+  );
+});
+
+test('a report names what holds an application, and what a repair would mend', async () => {
+  const { anchors } = await json(send('POST', 'reports', asJson(tiedPair({ movable: false }))));
+  expect(anchors).toEqual([
+    { workload: 'default/store', cause: 'pin', tied: ['default/web'], location: 'r1a' },
+  ]);
+  expect(await json(send('POST', 'reports', asJson(tightLimit())))).toMatchObject({
+    stillBroken: [{ rule: 'latency' }],
+    withRepair: { limitsMet: 1, monthlyCost: '0', options: { repair: true } },
+  });
 });

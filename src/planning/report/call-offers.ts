@@ -2,13 +2,24 @@
 
 import { billOf } from '../../model/bill/statement.ts';
 import { connectionsAfter } from '../../model/check/connections.ts';
+import { indexSnapshot } from '../../model/check/indexed-snapshot.ts';
+import { replay } from '../../model/check/replay.ts';
+import { exceededDuringMoves } from '../../model/check/slow-moves.ts';
+import { ErrorList } from '../../model/input/error-list.ts';
+import { moneyRange } from '../../model/input/ranges.ts';
+import { hasDistantLocations } from '../../model/network/distant-locations.ts';
+import { keepsAllNodes } from '../../model/options/goals.ts';
+import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { derived } from '../../model/options/inherit.ts';
 import { defaultLimit } from '../../model/options/keep-latency.ts';
 import { milliseconds, NOTICEABLE_MICROSECONDS } from '../../model/plan/network.ts';
 import type { Plan } from '../../model/plan.ts';
+import { missesMovableLimit, repairOptions } from '../../model/repair-advice.ts';
 import { suggestedPrice } from '../../model/suggested-price.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { Solve, Solved } from '../solve-request.ts';
 import { billToday } from './bill-today.ts';
+import { overloadedNodes, stillBroken } from './broken-rules.ts';
 import type { CallOffer, Report } from './format.ts';
 import { settingNames } from './setting-names.ts';
 import { OPTIMIZING } from './steps.ts';
@@ -18,7 +29,7 @@ import { monthlyAmount, roughly, signedMoney } from './wording.ts';
 const LEAST_CUT = 0.1;
 /** Locations that are at most this many microseconds apart count as one region. */
 const WITHIN_REGION = 5000;
-/** A higher floor is offered if it saves this percentage of today's bill. */
+/** A higher floor or a gradual move is offered if it saves this percentage of today's bill. */
 const LEAST_PERCENT = 2n;
 
 /** The plan with the suggested `communicationPrice`, if its calls are clearly better. */
@@ -65,7 +76,7 @@ export async function higherFloor(
   const floor = defaultLimit(kept ? { ...resolved, keepLatency: true } : resolved);
   if (floor === undefined || !first.plan.network || options.steps || !OPTIMIZING.includes(resolved.strategy))
     return undefined;
-  const least = (signedMoney(monthlyAmount(billToday(first))) * LEAST_PERCENT) / 100n;
+  const least = leastSaving(first);
   const lost = signedMoney(kept?.monthlyCost ?? '0');
   if (kept && lost <= least) return undefined;
   const slowest = connectionsAfter(snapshot, { options: resolved, slots: [] })
@@ -80,6 +91,79 @@ export async function higherFloor(
   const switchOn = options.keepLatency === false ? ['--keep-latency'] : [];
   const flags = [...switchOn, '--latency-floor', String(raised.latencyFloorMicroseconds)];
   return { ...figures, flags, options: raised };
+}
+
+/** The plan with `repair`, where the report's own misses a limit or leaves a node overloaded. It may mend nothing. */
+export async function withRepair(first: Solved, solve: Solve): Promise<CallOffer | undefined> {
+  const { snapshot, options } = first.request;
+  const added = repairOptions(first.plan);
+  if (!added || added.strategy || options.steps) return undefined;
+  if (!missesMovableLimit(snapshot, first.plan) && overloadedNodes(stillBroken(snapshot, first.plan)) === 0)
+    return undefined;
+  const repairing = derived(options, { ...added, savingCurve: false });
+  // The penalties of a repair may not fit the range of exact arithmetic.
+  const errors = new ErrorList();
+  moneyRange(snapshot, repairing, () => 0, errors);
+  if (errors.total > 0) return undefined;
+  const plan = await solve({ snapshot, options: repairing });
+  return {
+    ...figuresOf(first, plan),
+    overloadedNodes: overloadedNodes(plan.unmet),
+    flags: ['--repair'],
+    options: { repair: true },
+  };
+}
+
+/**
+ * While limits hold after every slot, tied workloads must cross in one, which the pace or disruption budgets may forbid.
+ * This is the plan whose limits hold only in the end, if it meets more of them or saves clearly more.
+ * @param repaired the result of `withRepair`. If it still misses a limit, this offer repairs too.
+ */
+export async function gradualMove(
+  first: Solved,
+  repaired: CallOffer | undefined,
+  solve: Solve,
+): Promise<CallOffer | undefined> {
+  if (!mayGainGradually(first)) return undefined;
+  const { snapshot, options } = first.request;
+  const base = repaired && repaired.limitsMet < repaired.limits ? repaired : undefined;
+  const added = { ...base?.options, latencyIn: 'end' as const };
+  const plan = await solve({ snapshot, options: derived(options, { ...added, savingCurve: false }) });
+  const figures = figuresOf(first, plan);
+  const moreMet = figures.limitsMet - (base?.limitsMet ?? figures.limits - missedBy(first.plan));
+  const isCheaper =
+    -signedMoney(figures.monthlyCost) > leastSaving(first) && missedBy(plan) <= missedBy(first.plan);
+  if ((moreMet <= 0 && !isCheaper) || (!base && lacksMore(plan, first.plan))) return undefined;
+  const deployment = indexSnapshot(inForce(snapshot, plan.options, targetNodes(plan)), plan.options);
+  const limitsExceeded = exceededDuringMoves({ deployment, replay: replay(deployment, plan) }).length;
+  // Otherwise the search was only luckier.
+  if (limitsExceeded === 0 && moreMet <= 0) return undefined;
+  return {
+    ...figures,
+    limitsExceeded,
+    flags: [...(base?.flags ?? []), '--latency-in', 'end'],
+    options: added,
+  };
+}
+
+function mayGainGradually({ request: { snapshot, options }, plan }: Solved): boolean {
+  const { latencyIn, strategy, budgets, restarts, allowRecreate, rebalance } = plan.options;
+  if (
+    latencyIn !== 'slots' ||
+    options.steps ||
+    !OPTIMIZING.includes(strategy) ||
+    !hasDistantLocations(snapshot)
+  )
+    return false;
+  if (rebalance ? !missesMovableLimit(snapshot, plan) : keepsAllNodes(plan.options)) return false;
+  return Boolean(
+    budgets || restarts || allowRecreate || snapshot.disruptionBudgets?.length || snapshot.quotas?.length,
+  );
+}
+
+/** A month's saving that is worth an offer. */
+function leastSaving(first: Solved): bigint {
+  return (signedMoney(monthlyAmount(billToday(first))) * LEAST_PERCENT) / 100n;
 }
 
 function figuresOf(first: Solved, plan: Plan): Omit<CallOffer, 'flags' | 'options'> {
@@ -114,9 +198,12 @@ export function offerText(
   const difference = extra
     ? `${roughly(monthlyCost.replace('-', ''))} ${extra > 0 ? 'more' : 'less'}`
     : 'the same';
-  const figures = [
+  const roundTrips = [
     mean !== undefined && `mean round trip ${milliseconds(mean)}`,
     slowest === undefined ? 'some round trips unknown' : `slowest ${milliseconds(slowest)}`,
+  ];
+  const figures = [
+    ...(offer.options.repair || offer.options.latencyIn ? [] : roundTrips),
     offer.limits > 0 && `${offer.limitsMet} of ${offer.limits} limits met`,
     counted(offer.moves, 'moves'),
     `bill ${roughly(offer.monthlyBill)} ${currency} a month (${difference})`,

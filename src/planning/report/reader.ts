@@ -39,8 +39,9 @@ function wordedFor(reader: Reader, given: Report): Report {
 }
 
 /** The settings of the plan that the report suggests in place of its own. */
-function suggested({ steps, roomOffer, reader }: Report): string {
-  const { flags = [] } = steps.slice(1).find(({ status }) => status === 'saves') ?? roomOffer ?? {};
+function suggested({ steps, roomOffer, gradualMove, reader }: Report): string {
+  const { flags = [] } =
+    steps.slice(1).find(({ status }) => status === 'saves') ?? roomOffer ?? gradualMove ?? {};
   return settingNames(reader, ...flags);
 }
 

@@ -24,6 +24,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   '--keep': { page: '"Plan with this node kept"', agent: 'planning.keep' },
   '--keep-latency': { page: '"Keep calls as fast"', agent: 'planning.keepLatency: true' },
   '--latency-floor $': { page: 'a latency floor of $ µs', agent: 'planning.latencyFloorMicroseconds: $' },
+  '--latency-in $': { page: 'the option latencyIn: $', agent: 'planning.latencyIn: $' },
   '--make-room': { page: '"Make room"', agent: 'policy.makeRoom: true' },
   '--open': { page: 'restow apply --open', agent: 'karpenter.enabled' },
   '--pack': { page: 'the option keepSpread: false', agent: 'planning.keepSpread: false' },
@@ -32,6 +33,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   '--prometheus URL': { page: 'Prometheus, through the command', agent: 'prometheus' },
   '--rebalance': { page: 'the goal "Rebalance"', agent: 'policy.rebalance: true' },
   '--reserve $': { page: 'the option reserve.scaleUp', agent: 'policy.reserve.scaleUp' },
+  '--repair': { page: 'the option repair', agent: 'restow plan --repair' },
   '--reserve none': { page: 'the option reserve: none', agent: 'policy.reserve: none' },
   // Both make room for rollouts by themselves.
   '--reserve rollouts': { page: '', agent: '' },

@@ -28,9 +28,9 @@ test('the screen names a slower call, and what it costs to avoid that', async ()
 });
 
 test('a limit that stays missed is named, with a strategy that meets it', async () => {
-  const text = await screen(stuck, '--repair');
+  const text = await screen(stuck);
   expect(text).toContain('default/api -> default/db still takes 90 ms, with a limit of 5 ms.');
-  expect(text).toContain('--rebalance');
+  expect(text).toContain('Meet 1 more limit with --repair');
   const mended = await screen(stuck, '--strategy', 'latency-aware');
   expect(mended).toMatch(/^Optimized for shorter round trips/);
   expect(mended).toContain('0 of 1 limits met before, 1 after');

@@ -6,7 +6,7 @@ import { counted } from '../../../src/model/values/counted.ts';
 import { crossings, policyAim, roundTripText } from '../../../src/planning/report/calls.ts';
 import { findingsOf, type RiskEntry, riskEntries } from '../../../src/planning/report/findings.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
-import { latencyRemedies } from '../../../src/planning/report/keep-latency.ts';
+import { latencyObstacles, latencyRemedies } from '../../../src/planning/report/keep-latency.ts';
 import { existingFaults } from '../../../src/planning/report/resilience.ts';
 import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
 import { localRoutingText } from '../../../src/planning/report/traffic.ts';
@@ -84,6 +84,9 @@ export function Summary({
               </button>
             )}
           </p>
+        ))}
+        {latencyObstacles(report).map((text) => (
+          <p key={text}>{sentence(text)}</p>
         ))}
         {isLoading && plan.warnings.some(isAboutLatency) && (
           <p class="muted busy">Looking for a plan with faster calls…</p>
