@@ -14,6 +14,7 @@ import { isReady, type Pod } from '../pods.ts';
 import { areOwnersSettled, type Customize, until } from '../scene.ts';
 import { QUICK_PODS } from '../stages.ts';
 import { HOLDS } from './holds.ts';
+import { MIGRATIONS } from './migration.ts';
 import { APPS, assertExit, DEFAULT_PODS, type Driver, type Scenario } from './scenario.ts';
 
 const ZONES = ['east', 'north', 'west'];
@@ -156,6 +157,7 @@ export function dayAfter(seed: number): Scenario[] {
   });
   return [
     HOLDS,
+    ...MIGRATIONS,
     afterPlan(9, 'a node drains and all Deployments restart', (user) =>
       drain(user, 0).then(() => restartAll(user)),
     ),

@@ -1,0 +1,85 @@
+/**
+ * `npm run bench -- advice [FIRST_SEED] [COUNT]`: follows every option that a first screen advises, on inputs with mixed
+ * features. Each line shows the option, and whether the plan does what the report said.
+ */
+import { plan as planOf, report as reportOf } from '../client/library.ts';
+import { SCREEN_LINES, screenAdvice, screenTop } from '../client/terminal/first-screen.ts';
+import { billOf } from '../src/model/bill/statement.ts';
+import type { Options } from '../src/model/options.ts';
+import type { Plan } from '../src/model/plan.ts';
+import type { Report } from '../src/planning/report/format.ts';
+import { monthlyAmount, signedMoney } from '../src/planning/report/wording.ts';
+import { mixedFeatures } from '../test/generate/mixed-features.ts';
+
+const SEARCH = { workLimit: 200_000 };
+const [first = 1, count = 30] = process.argv.slice(2).map(Number);
+
+interface Advice {
+  readonly flag: string;
+  readonly options: Options;
+  isKept(plan: Plan): boolean;
+}
+
+const monthlyBill = (plan: Plan): number => Number(monthlyAmount(signedMoney(billOf(plan).after)));
+const warns = ({ warnings }: Plan, name: string): boolean =>
+  warnings.some(({ code, cause = code }) => cause === name);
+
+function adviceOf(report: Report): Advice[] {
+  const { fasterCalls, higherFloor, gradualMove, withRepair, keepLatency, moreMoves, steps } = report;
+  const saves = (plan: Plan, saving: string | undefined): boolean =>
+    Number(report.monthlyBill.before) - monthlyBill(plan) >= Number(saving) - 0.02;
+  const offers = [fasterCalls, higherFloor, gradualMove, withRepair].filter((offer) => offer !== undefined);
+  return [
+    ...offers.map(
+      ({ flags, options, monthlySaving, moves, limits, limitsMet }): Advice => ({
+        flag: flags[0],
+        options,
+        isKept: (plan) =>
+          saves(plan, monthlySaving) &&
+          plan.objective.moves === moves &&
+          plan.network?.missed.length === limits - limitsMet,
+      }),
+    ),
+    {
+      flag: '--keep-latency',
+      options: { keepLatency: true },
+      isKept: (plan) => saves(plan, keepLatency?.monthlySaving) && !warns(plan, 'slower-calls'),
+    },
+    {
+      flag: '--hold-locations',
+      options: { holdLocations: true },
+      isKept: (plan) => Boolean(plan.holds?.workloads.length) && !warns(plan, 'unprotected-limits'),
+    },
+    {
+      flag: '--alpha',
+      options: { objective: { kind: 'weighted', alpha: moreMoves?.flags.at(-1) } },
+      isKept: (plan) => saves(plan, moreMoves?.monthlySaving),
+    },
+    {
+      flag: '--allow-recreate',
+      options: { allowRecreate: true },
+      isKept: (plan) => saves(plan, steps.find(({ options }) => options.allowRecreate)?.monthlySaving),
+    },
+    {
+      flag: '--reserve',
+      options: { reserve: 'none' },
+      isKept: (plan) => monthlyBill(plan) < monthlyBill(report.plan),
+    },
+  ];
+}
+
+const outcomes: string[] = [];
+for (let seed = first; seed < first + count; seed++) {
+  const { snapshot, options } = mixedFeatures(seed);
+  const report = await reportOf(snapshot, { ...options, ...SEARCH });
+  const top = screenTop(report, 80).map(({ text }) => text);
+  const screen = [...top, ...screenAdvice(report, 80, SCREEN_LINES - top.length)].join('\n');
+  for (const flag of new Set(screen.match(/--[a-z-]+/g))) {
+    const advice = adviceOf(report).find((each) => each.flag === flag);
+    const isKept = advice?.isKept(await planOf(snapshot, { ...options, ...SEARCH, ...advice.options }));
+    outcomes.push(`${flag} ${isKept ? 'works' : advice ? 'FAILS' : 'NOT TRIED'}`);
+    console.log(`${seed} ${outcomes.at(-1)}${isKept ? '' : `\n${screen}`}`);
+  }
+}
+for (const [outcome, { length }] of Map.groupBy(outcomes.sort(), String))
+  console.log(`${outcome}: ${length}`);

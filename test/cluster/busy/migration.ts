@@ -1,0 +1,171 @@
+/** An application moves to a cheaper region by the reports' advice alone. The result is judged from pods and nodes. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import type { Plan } from '../../../src/model/plan.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
+import { latencyPairs, placesOf, REGION, range, ZONE, zoneName } from '../../generate/zoned-regions.ts';
+import { checkOut, RELEASE_COMMITS } from '../../released/checkout.ts';
+import { runClient } from '../client.ts';
+import type { Customize } from '../scene.ts';
+import { holdAndRelease, quickRollouts } from './holds.ts';
+import type { Driver, Scenario } from './scenario.ts';
+
+const SEARCH = ['--work-limit', '300000'];
+const HOURS_PER_MONTH = 730;
+
+/** Each service has a replica in every zone of r0, and a budget. Each zone of r1 has two nodes at a quarter of the price. */
+function shop(services: number, zones: number): Snapshot {
+  const places = placesOf(2, zones);
+  const names = range(services).map((i) => `s${i}`);
+  return {
+    nodes: places.flatMap((place) =>
+      range(2).map((i) => ({
+        name: `${zoneName(place)}-${i}`,
+        location: zoneName(place),
+        labels: { [REGION]: `r${place.region}` },
+        pricePerHour: place.region === 0 ? '4' : '1',
+        allocatable: { cpu: '4', memory: '16Gi' },
+      })),
+    ),
+    workloads: names.map((name, i) => ({
+      name,
+      requests: { cpu: '400m', memory: '128Mi' },
+      replicas: Object.fromEntries(placesOf(1, zones).map((place) => [`${zoneName(place)}-${i % 2}`, 1])),
+    })),
+    disruptionBudgets: names.map((name) => ({ name, workloads: [name], maxUnavailable: 1 })),
+    calls: names.slice(1).map((to, i) => ({ from: names[i >> 1], to, maxLatencyMicroseconds: 5000 })),
+    latency: {
+      pairs: latencyPairs(places).flatMap((pair) => [pair, { ...pair, from: pair.to, to: pair.from }]),
+    },
+  };
+}
+
+const spread: Customize = (spec, app) => {
+  quickRollouts(spec, app);
+  spec.template.spec['topologySpreadConstraints'] = [
+    {
+      maxSkew: 1,
+      topologyKey: ZONE,
+      whenUnsatisfiable: 'DoNotSchedule',
+      labelSelector: { matchLabels: { app } },
+    },
+  ];
+};
+
+function fileOf({ cluster }: Driver, name: string, content: unknown): string {
+  writeFileSync(join(cluster.folder, name), JSON.stringify(content));
+  return join(cluster.folder, name);
+}
+
+async function planned(user: Driver, { calls, latency }: Snapshot, ...flags: string[]): Promise<string> {
+  await user.settle();
+  const network = fileOf(user, 'network.json', { calls, latency });
+  return runClient(user.cluster.restrictedKubeconfig, 'plan', '--network', network, ...flags);
+}
+
+function advised(services: number, zones: number): Scenario {
+  const snapshot = shop(services, zones);
+  return {
+    name: `${services} services follow the report to a cheaper region, and survive releases and a lost node`,
+    snapshot,
+    customize: spread,
+    isSlow: services > 2,
+    async play(user) {
+      const { gradualMove }: Report = JSON.parse(await planned(user, snapshot, ...SEARCH, '-o', 'report'));
+      assert.ok(gradualMove, 'the report offers no move');
+      const { plan, ...outcome } = await holdAndRelease(
+        user,
+        user.cluster.restrictedKubeconfig,
+        snapshot,
+        ...SEARCH,
+        ...gradualMove.flags,
+      );
+      const left = new Set((await user.nodes()).map(({ metadata }) => metadata.name));
+      const nodes = snapshot.nodes.filter(({ name }) => left.has(name));
+      assert.deepEqual([...new Set(nodes.map(({ labels }) => labels?.[REGION]))], ['r1']);
+      assert.equal(
+        nodes.reduce((sum, node) => sum + HOURS_PER_MONTH * Number(node.pricePerHour), 0),
+        Number(gradualMove.monthlyBill),
+      );
+      assert.deepEqual([outcome.broken, outcome.stalled, outcome.stranded], [[[], [], []], [], 0]);
+    },
+  };
+}
+
+const SMALL = shop(2, 2);
+const FAR_POOL = {
+  name: 'far',
+  count: 1,
+  pricePerHour: 9,
+  allocatable: { cpu: 4, memory: '16Gi', pods: 110 },
+  labels: { [ZONE]: 'far' },
+};
+
+/** Plans that earlier releases could not make, with the options that ask for them. */
+const NEW_PLANS: Record<string, { snapshot: Snapshot; options: object }> = {
+  'a gradual move': { snapshot: SMALL, options: { latencyIn: 'end' } },
+  'fewer pools than offered': {
+    snapshot: { ...SMALL, nodes: SMALL.nodes.slice(0, 4), latency: { pairs: latencyPairs(placesOf(1, 2)) } },
+    options: { openable: [FAR_POOL] },
+  },
+  'a repair that raises the bill': {
+    snapshot: {
+      ...SMALL,
+      workloads: [
+        { ...SMALL.workloads[0], requests: { cpu: '3800m' } },
+        { ...SMALL.workloads[1], replicas: { 'r1a-0': 1, 'r1b-0': 1 } },
+      ],
+    },
+    options: { repair: true, exclude: { workloads: ['default/s0'] } },
+  },
+};
+
+function appliedBy(version: '0.5' | '0.6'): Scenario[] {
+  return Object.entries(NEW_PLANS).map(([name, { snapshot, options }]) => ({
+    name: `the command of ${version} applies a plan with ${name}`,
+    snapshot,
+    customize: spread,
+    isSlow: true,
+    async play(user) {
+      const { folder, restrictedKubeconfig } = user.cluster;
+      const file = join(folder, 'plan.json');
+      await planned(
+        user,
+        snapshot,
+        '--config',
+        fileOf(user, 'options.json', { ...options, reserve: 'none' }),
+        '--json',
+        '--out',
+        file,
+      );
+      const plan: Plan = JSON.parse(readFileSync(file, 'utf8'));
+      assert.ok(plan.slots.length > 0 && !plan.options.openable && plan.network?.missed.length === 0);
+      const command = join(
+        checkOut(RELEASE_COMMITS[version], mkdtempSync(join(folder, 'release-'))),
+        'client/kubectl-restow.ts',
+      );
+      await promisify(execFile)(process.execPath, [
+        command,
+        'apply',
+        file,
+        '--yes',
+        '--strict',
+        '--kubeconfig',
+        restrictedKubeconfig,
+      ]);
+      for (const { workload, nodes } of plan.placement)
+        await user.assertOn(Object.keys(nodes).sort().join(), workload.split('/')[1]);
+    },
+  }));
+}
+
+export const MIGRATIONS: Scenario[] = [
+  advised(2, 2),
+  advised(8, 3),
+  ...appliedBy('0.5'),
+  ...appliedBy('0.6'),
+];
