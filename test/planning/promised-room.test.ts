@@ -25,6 +25,7 @@ import {
   PROMISED_ROOM,
   preferring,
   regions,
+  uses,
   writer,
   ZONE,
 } from './promised-room.ts';
@@ -88,6 +89,14 @@ describe('holds', () => {
   test.each([{}, preferring('wa')])('a region of one node gets no required hold: %#', async (spec) => {
     const snapshot = linked(north, nodes('wa1'), app('web', 'wa1', '1', spec), app('api', 'wa1', '1', spec));
     expect(await holdsOf(snapshot)).toEqual(['shop/api wa preferred', 'shop/web wa preferred']);
+  });
+
+  test("nor does a region that lacks a lost pod's measured memory", async () => {
+    const full = ['web', 'api'].flatMap((name, i) => [...app(name, `wa${i + 1}`), uses(`${name}-0`, '5Gi')]);
+    expect(await holdsOf(linked(north, nodes('wa1 wa2'), full))).toEqual([
+      'shop/api wa preferred',
+      'shop/web wa preferred',
+    ]);
   });
 
   test('the checker and the report judge the holds that a plan states', async () => {

@@ -91,10 +91,9 @@ const limited = { latency, calls: [limit('web', 'api')] };
 const chatty = {
   network: { latency, calls: [{ from: 'shop/web', to: 'shop/api', stress: 1e7 }] },
   prices: {
-    trafficPrices: [
-      { from: 'wa', to: 'wb', pricePerGB: 0.1 },
-      { from: 'wb', to: 'wa', pricePerGB: 0.1 },
-    ],
+    trafficPrices: ZONES.flatMap((from) =>
+      ZONES.filter((to) => to !== from).map((to) => ({ from, to, pricePerGB: 0.1 })),
+    ),
   },
 };
 /** These two nodes stay, and have room for every other pod. */
@@ -140,13 +139,13 @@ export const PROMISED_ROOM: Record<string, Case> = {
   },
   'a split between two zones does not last, and no hold is advised for it': {
     objects: list(
-      nodes('wa1 wb1'),
-      ...['web', 'api'].map((name) => app(name, 'wa1 wa1 wa1 wa1 wb1 wb1', '100m')),
+      nodes('wa1 wb1 wc1'),
+      ...['web', 'api'].map((name) => app(name, 'wa1 wa1 wa1 wb1 wc1', '100m')),
     ),
     ...chatty,
     verify(report) {
-      expect(Number(report.gathering?.monthlySaving)).toBeGreaterThan(500);
-      expect(Number(report.gathering?.lastingSaving)).toBeLessThan(1);
+      // Of 5,256 USD, 56 % cross zones today, 32 % with the pods at 4:1, and 50 % once they are spread.
+      expect(report.gathering).toMatchObject({ monthlySaving: '1261.44', lastingSaving: '315.36' });
       expect(risk(report, 'rollout-undoes')).toMatch(/an hour of traffic\.$/);
     },
   },

@@ -1,4 +1,5 @@
 /** The cluster after a plan and the removal of its nodes, and what rollouts can do to it under some holds. */
+import { measuredMemory } from '../measured-memory.ts';
 import type { Plan } from '../../plan.ts';
 import { holdIn } from '../../scheduling/holds.ts';
 import { once } from '../../values/memoized.ts';
@@ -31,7 +32,8 @@ export class AfterPlan {
   /** Whether a patch may hold the workload. */
   readonly mayHold: (workload: number) => boolean;
   readonly room: () => LocalRoom;
-  readonly #scenarios: () => Scenarios;
+  /** By requests, and then with any measured memory. */
+  readonly #scenarios: () => Scenarios[];
   readonly #context: Context;
   readonly #bill: bigint;
 
@@ -61,7 +63,13 @@ export class AfterPlan {
     this.drift = new Drift(released, placed, usable, (w) => (isRenewed(w) ? released : indexed).workloads[w]);
     this.areas = new Areas(indexed);
     this.room = once(() => new LocalRoom(released, options, replay, spare));
-    this.#scenarios = once(() => new Scenarios(released, options, replay, spare, plan.reserve?.witnesses));
+    this.#scenarios = once(() => {
+      const memory = measuredMemory(indexed, replay, knownDemand(context.deployment, options).unmeasured);
+      return Array.from(
+        new Set([undefined, memory]),
+        (each) => new Scenarios(released, options, replay, spare, plan.reserve?.witnesses, each),
+      );
+    });
     this.#context = context;
     this.#bill = bill;
   }
@@ -94,7 +102,6 @@ export class AfterPlan {
     const { deployment, options } = this.#context;
     if (!options.reserve?.nodeLoss) return new Set();
     const { losable, exempt } = knownDemand(deployment, options);
-    const after = this.#scenarios();
     // The reserve takes a preferred hold for binding, but such pods do find a node today.
     const strandedToday = (node: number): Set<number> =>
       new Set(
@@ -104,11 +111,13 @@ export class AfterPlan {
           .filter((w) => holdIn(deployment.workloads[w].nodeTerms) !== 'preferred'),
       );
     return new Set(
-      after.nodesInUse
-        .filter(
-          (node) => losable[node] && after.pendingAfterLoss(node, strandedToday(node), within).length > 0,
-        )
-        .flatMap((node) => after.workloadsOn(node)),
+      this.#scenarios().flatMap((after) =>
+        after.nodesInUse
+          .filter(
+            (node) => losable[node] && after.pendingAfterLoss(node, strandedToday(node), within).length > 0,
+          )
+          .flatMap((node) => after.workloadsOn(node)),
+      ),
     );
   }
 }
