@@ -172,7 +172,7 @@ class FailingRun {
             ...(when === 'commit' ? ['--commit'] : []),
           );
     await this.#strikeDuring(() => client.code !== undefined);
-    if (stop === 'none' || when === 'commit' || (await client.wait(choice % 20))) await client.end();
+    if (stop === 'none' || when === 'commit' || (await client.wait(1 + (choice % 20)))) await client.end();
     else if (stop === 'kill') await client.kill();
     else if (
       !(await client.signal(stop).then(
