@@ -179,7 +179,7 @@ test('a repair names the option for what it leaves', async () => {
   expect(await screen(SKEW, '--repair')).toMatch(
     /leaves default\/dns, default\/web unevenly spread.*--rebalance/,
   );
-  expect(await screen(SLOW, '--repair')).toContain('try --rebalance');
+  expect(await screen(SLOW, '--repair')).toContain('0 of 1 limits met before, 1 after');
 });
 
 test('a limit that the spread blocks names the option that meets it', async () => {
