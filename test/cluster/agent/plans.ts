@@ -44,7 +44,16 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
       return [];
     });
     const account = await InCluster.as(cluster, 'restow-agent');
-    const start = () => account.start(['--config', config], undefined, { RESTOW_API_KEY: service.agentKey });
+    const launch = () => account.start(['--config', config], undefined, { RESTOW_API_KEY: service.agentKey });
+    // After a plan has ended, the next one can be approved only once an agent has uploaded again.
+    const start = async () => {
+      const [since, agent] = [Date.now(), await launch()];
+      await until('the agent has uploaded', async () => {
+        const { snapshot } = await service.ask<{ snapshot: { confirmedAt: string } }>('GET', '');
+        return Date.parse(snapshot.confirmedAt) >= since;
+      });
+      return agent;
+    };
 
     await cases.run('a plan that the policy of the cluster forbids is refused, with the reason', async () => {
       allow({ allowRecreate: true });
@@ -99,7 +108,7 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
             return items.some(({ metadata }) => metadata.annotations?.['restow.dev/move'] !== undefined);
           });
           await agent.crash();
-          agent = await start();
+          agent = await launch();
           const { state, reason } = await service.end(id);
           if (state !== 'applied') throw new Error(`the plan is ${state}: ${reason}`);
         });
