@@ -64,7 +64,7 @@ export async function testExample(cases: Cases, seed: number): Promise<void> {
 
 /** Replacements that time out are removed, and the plan can then be applied again. */
 async function takeBack(cluster: Cluster, file: string): Promise<void> {
-  const hasty = ['apply', file, '--yes', '--ready-timeout', '1'];
+  const hasty = ['apply', file, '--yes', '--strict', '--ready-timeout', '1'];
   const { code, stderr } = await startClient(cluster.restrictedKubeconfig, hasty).ended;
   if (code !== 1 || !stderr.includes('in time')) throw new Error(`apply ended with ${code}\n${stderr}`);
   await runClient(cluster.restrictedKubeconfig, 'abort');

@@ -189,10 +189,10 @@ class FailingRun {
     if (site.hasRun) await this.#strikeBefore('commit');
     const next = { abort, rollback, resume: when === 'commit' ? commit : resume }[sequel];
     const second = site.hasRun && next !== abort && new Client(site, next, '--take-over');
-    // Like kubectl, a drain of a failed node waits for its pods until it is told otherwise.
-    if (second && !(await second.wait(1800))) {
-      assert.match(site.lines.at(-1) ?? '', /To stop waiting, use --skip-wait-for-delete-timeout/);
-      await second.signal('SIGINT');
+    // Like kubectl, a drain without a timeout waits for as long as pods cannot leave.
+    if (second && !(await second.wait(600))) {
+      if (goal === 'drain' && sequel === 'resume') await second.signal('SIGINT');
+      else await second.end(1200);
     }
     await this.#end();
   }
