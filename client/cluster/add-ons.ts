@@ -78,8 +78,9 @@ export async function withBindings<Service extends object>(
   services: readonly Service[],
 ): Promise<Service[]> {
   if (!services.some((service) => recordAt(service, 'spec')['selector'])) return [...services];
-  const list = await kube
-    .get<JsonRecord>('/apis/elbv2.k8s.aws/v1beta1/targetgroupbindings')
-    .catch(throwUnless(403, 404));
+  const get = (path: string) =>
+    kube.get<JsonRecord>(`/apis/elbv2.k8s.aws/v1beta1${path}`).catch(throwUnless(403, 404));
+  // Anyone may read discovery, so a cluster without the kind logs no forbidden request.
+  const list = (await get('')) && (await get('/targetgroupbindings'));
   return withTargetTypes(services, recordsIn(list?.['items']));
 }
