@@ -13,7 +13,7 @@ import { allowsMoves } from '../../src/model/compliance.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { balancerNeed } from '../../src/planning/unprotected.ts';
 import { carriedBy } from '../../src/rules/under-rules.ts';
-import { list } from '../kubernetes/objects.ts';
+import { list, node } from '../kubernetes/objects.ts';
 import { prepared } from './advised.ts';
 import {
   app,
@@ -97,6 +97,12 @@ describe('holds', () => {
       'shop/api wa preferred',
       'shop/web wa preferred',
     ]);
+  });
+
+  test('nor a workload that a rollout can move to a node that its region cannot lose', async () => {
+    const large = node('wa2', { cpu: '16' }, { labels: { [ZONE]: 'wa' } });
+    const snapshot = linked(north, nodes('wa1'), large, app('web', 'wa1'), app('api', 'wa2 wa2 wa2 wa2'));
+    expect(await holdsOf(snapshot)).toEqual(['shop/api wa preferred', 'shop/web wa preferred']);
   });
 
   test('the checker and the report judge the holds that a plan states', async () => {
@@ -195,6 +201,7 @@ test.each([
   const metadata = { name: 'web', namespace: 'shop' };
   const get = async (path: string) => {
     if (path.endsWith('/services')) return { items: [{ metadata, spec: { selector: { app: 'web' } } }] };
+    if (path.endsWith('/v1beta1')) return {};
     if (!mayList) throw new ApiError(403, 'Forbidden', 'forbidden');
     return { items: [{ metadata, spec: { targetType: 'ip', serviceRef: { name: 'web' } } }] };
   };

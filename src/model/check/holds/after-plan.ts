@@ -97,7 +97,10 @@ export class AfterPlan {
     };
   }
 
-  /** The workloads on each node whose loss the reserve covers, but which leaves a pod Pending under these bounds. */
+  /**
+   * The bound workloads that a covered node loss can strand. Rollouts move pods within a hold, so where one hold lacks
+   * room, so does every hold within it that includes the lost node.
+   */
   stranded(within: (workload: number) => Locations | undefined): Set<number> {
     const { deployment, options } = this.#context;
     if (!options.reserve?.nodeLoss) return new Set();
@@ -110,13 +113,22 @@ export class AfterPlan {
           ?.values()
           .filter((w) => holdIn(deployment.workloads[w].nodeTerms) !== 'preferred'),
       );
+    const { workloads, network } = this.indexed;
+    const endangered = (after: Scenarios, node: number): number[] =>
+      [
+        ...new Set(
+          after.pendingAfterLoss(node, strandedToday(node), within).map(({ locations }) => locations),
+        ),
+      ].flatMap((full) =>
+        full
+          ? [...workloads.keys()].filter(
+              (w) => within(w)?.has(network.of[node]) && within(w)?.isSubsetOf(full),
+            )
+          : after.workloadsOn(node),
+      );
     return new Set(
       this.#scenarios().flatMap((after) =>
-        after.nodesInUse
-          .filter(
-            (node) => losable[node] && after.pendingAfterLoss(node, strandedToday(node), within).length > 0,
-          )
-          .flatMap((node) => after.workloadsOn(node)),
+        after.nodesInUse.flatMap((node) => (losable[node] ? endangered(after, node) : [])),
       ),
     );
   }

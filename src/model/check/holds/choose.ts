@@ -66,7 +66,9 @@ function holdsWith(
   const few = trial(needed);
   const all = few.firm.size < limited.size && needed.size < loose.size ? trial(loose) : few;
   const { held, roomOf, firm } = all.firm.size > few.firm.size ? all : few;
-  const required = failingOver(after, firm, locationsOf);
+  // Pods with a preferred hold compete for the same room, and the scheduler may take them first.
+  const crowded = after.stranded((w) => (held.has(w) ? locationsOf(w) : undefined));
+  const required = failingOver(after, firm.difference(crowded), locationsOf);
   const holdOf = (w: number): Hold => ({
     locations: locationsOf(w),
     strength: required.has(w) ? 'required' : 'preferred',
