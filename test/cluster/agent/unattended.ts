@@ -149,7 +149,7 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
     await user.settle();
     await user.install();
     await user.cycle(/SurplusWait/);
-    const failed = await user.cycle(/NoRemover[\s\S]*Last plan: failed/);
+    const failed = await user.cycle(/Culprit[\s\S]*Last plan: failed/);
     assert.match(
       failed,
       /Backing off: workload default\/a for (29|30)m.*after 1 failure: .*InvalidImageName/,
@@ -159,15 +159,15 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
       (await user.cordoned()).filter((name) => name < 'd'),
       ['b', 'c'],
     );
-    assert.match(await user.page('/metrics'), /^restow_agent_reason\{reason="NoRemover"\} 1$/m);
+    assert.match(await user.page('/metrics'), /^restow_agent_reason\{reason="Culprit"\} 1$/m);
     const { items } = await user.api.get<List<{ reason: string }>>(`${SYSTEM}/events`);
-    for (const reason of ['PlanFailed', 'NoRemover'])
+    for (const reason of ['PlanFailed', 'Culprit'])
       assert.ok(
         items.some((each) => each.reason === reason),
         reason,
       );
     await until('the page has the status', async () =>
-      /^<!doctype[\s\S]*Reason: NoRemover/.test(await user.page('/report')),
+      /^<!doctype[\s\S]*Reason: Culprit/.test(await user.page('/report')),
     );
   },
 
