@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withDefaults } from '../../src/model/options/defaults.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { Node, Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
@@ -109,4 +110,24 @@ test('a limit without room is named, and is no part of the released figure `unme
 test('a search that ends before it has met a limit claims no proof', async () => {
   const plan = await planOf(tightLimit(), { repair: true, workLimit: 1 });
   expect(plan).toMatchObject({ status: 'feasible', calls: { keptAfter: 0 } });
+});
+
+test('the default reserve gives way to a node that is out of measured memory', async () => {
+  const nodes = [0, 1, 2, 3].map((i) => ({
+    name: `n${i}`,
+    pricePerHour: 1,
+    allocatable: { cpu: 2, memory: '6Gi' },
+    labels: { 'topology.kubernetes.io/zone': 'ab'[i % 2] },
+  }));
+  const workloads = [...'abcdef'].map((name, w) => ({
+    name,
+    requests: { cpu: '100m', memory: '64Mi' },
+    replicas: (w < 3 ? [0, 1] : [2, 3]).map((i) => ({
+      node: `n${i}`,
+      peak: { memory: i === 0 ? '2200Mi' : '700Mi' },
+    })),
+  }));
+  const snapshot = { nodes, workloads, defaults: { reserve: { rollouts: true, nodeLoss: true } } };
+  const plan = await planOf(snapshot, withDefaults(snapshot, { repair: true, workLimit: 30_000 }));
+  expect([plan.inherited.length, plan.unmet]).toEqual([1, []]);
 });

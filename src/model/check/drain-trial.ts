@@ -2,6 +2,7 @@
  * Tries a drain or a repair as a scheduler would make it, with every other node kept. The result shows which default rules stand
  * in its way. It is no plan, and no proof that there is none.
  */
+
 import { billedNodes } from '../options/node-choice.ts';
 import { withoutPlaceholders } from '../options/placeholders.ts';
 import { type Options, resolveOptions } from '../options.ts';
@@ -12,6 +13,7 @@ import type { Snapshot } from '../snapshot.ts';
 import type { Rule, Violation } from '../violation.ts';
 import { checkPlan } from './index.ts';
 import { type IndexedSnapshot, indexSnapshot } from './indexed-snapshot.ts';
+import { measuredMemory } from './measured-memory.ts';
 import { type NewPod, SimulatedScheduler } from './simulated-scheduler.ts';
 import { unrepaired } from './unrepaired.ts';
 
@@ -78,6 +80,8 @@ export function tryDrain(given: Snapshot, { openable: _, ...chosen }: Options): 
     [],
     (node) => nodes[node].billedWhenEmpty,
     closed,
+    // A repair cannot relieve one node by filling the memory of another.
+    options.repair ? measuredMemory(indexed, [], new Set()) : undefined,
   );
   const spread = new Spread(indexed, pods);
   const moves: Move[] = [];
