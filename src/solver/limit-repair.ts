@@ -1,4 +1,6 @@
 /** Adds missed latency limits to the objective of `repair`. They rank below its other demands, and above all costs. */
+import { repairsLimits } from '../model/options/repair.ts';
+import type { ResolvedOptions } from '../model/options.ts';
 import type { MissedLimit } from '../model/problem/objective-terms.ts';
 import { mayArrive, type Problem } from '../model/problem.ts';
 import { memoized } from '../model/values/memoized.ts';
@@ -7,7 +9,8 @@ import { groupsOf } from './balance/faults.ts';
 import { missedLimits } from './missed-limits.ts';
 import { sum } from './sum.ts';
 
-export function withLimitRepair(problem: Problem): Problem {
+export function withLimitRepair(problem: Problem, options: ResolvedOptions): Problem {
+  if (!repairsLimits(options)) return problem;
   const { surcharge: price, drained, repair } = problem;
   const demands = sum(drained) + (repair?.most ?? 0);
   // Further limits would leave the range of exact arithmetic. The plan names them like any that it misses.

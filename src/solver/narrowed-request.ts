@@ -4,9 +4,10 @@ import type { Problem } from '../model/problem.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { catalogProblem } from './auto/selection/catalog.ts';
 import { isProved, levelsOf } from './levels.ts';
+import { withLimitRepair } from './limit-repair.ts';
 import { namedMoves, scheduleIn } from './named-moves.ts';
 import { scoreOf } from './objective.ts';
-import { billOf, moneyUnits } from './plan/money.ts';
+import { billOf, moneyUnits, penaltiesIn, unmetIn } from './plan/money.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import { isFeasible } from './state/feasibility.ts';
 import type { Outcome } from './strategy.ts';
@@ -22,17 +23,27 @@ export function narrowedIfNeeded(canonical: Snapshot, given: Result): Result {
   const { problem: whole, outcome } = given;
   if (!whole.unopened || !whole.lesser || isFeasible(whole, outcome.schedule)) return given;
   const resolved = { ...whole.unopened.narrowed, workLimit: given.resolved.workLimit };
-  const listed = catalogProblem(canonical, resolved);
+  const listed = withLimitRepair(catalogProblem(canonical, resolved), resolved);
   // With `unlisted`, no search of the remaining nodes counts as a proof.
   const problem = { ...listed, unlisted: listed.unlisted ?? new Int32Array(listed.nodes) };
   const schedule = scheduleIn(problem, namedMoves(whole, outcome.schedule)) ?? EMPTY_SCHEDULE;
-  const least = moneyUnits(whole, billOf(whole, Math.ceil(outcome.bounds[0]))) / problem.moneyUnit;
   const values = levelsOf(problem, scoreOf(problem, schedule));
-  const bounds = values.map((_, level) => (level === 0 ? Number(least) - billOf(problem, 0) : 0));
+  const bounds = values.map((_, level) => (level === 0 ? boundIn(problem, given) : 0));
   const stoppedBy = outcome.proved ? 'strategy-end' : outcome.stoppedBy;
   return {
     resolved,
     problem,
     outcome: { ...outcome, schedule, bounds, stoppedBy, proved: isProved(values, bounds) },
   };
+}
+
+/** The first bound of the whole request, in the money units and surcharges of another problem. */
+function boundIn(problem: Problem, { problem: whole, outcome }: Result): number {
+  const bound = Math.ceil(outcome.bounds[0]);
+  const surcharges = unmetIn(whole, bound) * problem.surcharge;
+  // The cost has no bound while another plan might meet more demands.
+  if (bound < penaltiesIn(whole, scoreOf(whole, outcome.schedule).price)) return surcharges;
+  return (
+    surcharges + Number(moneyUnits(whole, billOf(whole, bound)) / problem.moneyUnit) - billOf(problem, 0)
+  );
 }

@@ -18,6 +18,12 @@ test('a pool in another zone does not keep spread replicas from moving within th
   expect(answerCheck(snapshot, options, { slots: plan.slots }).violations).toEqual([]);
 });
 
+test.each([{ drain: { nodes: ['a-1'] } }, { repair: true }])('nor does it with %o', async (goal) => {
+  const plan = await planOf(snapshot, { ...options, ...goal }, engine);
+  expect(plan).toMatchObject({ cost: { after: '2' }, unmet: [] });
+  expect(Number(plan.objective.levels[1].gap)).toBeLessThan(0.5);
+});
+
 test('a zone counts once the plan opens a node there', () => {
   const move = (replica: string, from: string, to: string) => ({
     moves: [{ workload: 'default/web', replica, from, to, mode: 'surge' as const }],
