@@ -150,7 +150,7 @@ function mayGainGradually({ request: { snapshot, options }, plan }: Solved): boo
   const { latencyIn, strategy, budgets, restarts, allowRecreate, rebalance } = plan.options;
   if (
     latencyIn !== 'slots' ||
-    options.steps ||
+    (options.steps && !hasFailedLimits(plan)) ||
     !OPTIMIZING.includes(strategy) ||
     !hasDistantLocations(snapshot)
   )
@@ -159,6 +159,11 @@ function mayGainGradually({ request: { snapshot, options }, plan }: Solved): boo
   return Boolean(
     budgets || restarts || allowRecreate || snapshot.disruptionBudgets?.length || snapshot.quotas?.length,
   );
+}
+
+/** A plan that was to meet the limits and did not. Its reader needs the remedy, whatever `steps` says. */
+function hasFailedLimits(plan: Plan): boolean {
+  return missedBy(plan) > 0 && Boolean(plan.options.rebalance || plan.options.repair);
 }
 
 /** A month's saving that is worth an offer. */

@@ -34,7 +34,7 @@ test('one plan saves and meets a missed limit, and the screen names its price on
 });
 
 test('the flags reproduce an offer whose search ends at the work limit', async () => {
-  const { first, offer } = await followed('fasterCalls', file(regions(12, 2)), '--work-limit', '300000');
+  const { first, offer } = await followed('fasterCalls', file(regions(12, 2)), '--work-limit', '150000');
   expect(offer?.meanRoundTripMicroseconds).toBeLessThan(
     Number(first.plan.network?.meanRoundTripMicroseconds?.after) / 2,
   );

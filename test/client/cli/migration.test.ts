@@ -59,12 +59,15 @@ test('a report without latency limits searches for no such move', async () => {
 });
 
 test.each([
-  [['--rebalance'], ['--latency-in', 'end']],
+  [
+    ['--rebalance', '--steps', 'none'],
+    ['--latency-in', 'end'],
+  ],
   [[], ['--repair', '--latency-in', 'end']],
 ])('with %j, a split application that the pace holds gets the offer %j', async (goal, flags) => {
   const { workloads, ...rest } = tiedPair({ replicas: { r0a: 1, r1b: 1 } });
   const split = { ...rest, workloads: workloads.with(0, { ...workloads[0], replicas: { r0b: 1, r1a: 1 } }) };
-  const args = [file(split), '--nodes-per-slot', '1', ...goal];
+  const args = [file(split), '--nodes-per-slot', '1', '--work-limit', '30000', ...goal];
   expect((await report(...args)).gradualMove).toMatchObject({ flags, limitsMet: 1 });
   expect((await plan(...args, ...flags)).network?.missed).toEqual([]);
 });
