@@ -1,11 +1,15 @@
 /** Applications that latency limits tie together, in regions that have zones. */
+
 import { expect, test } from 'vitest';
 import { applyPlan } from '../../src/model/apply-plan.ts';
 import { startFrom } from '../../src/model/options/from.ts';
-import type { Options } from '../../src/model/options.ts';
+import { type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import { toProblem } from '../../src/model/to-problem.ts';
+import { reachOf } from '../../src/solver/auto/selection/reachable.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { type MigrationShape, migration } from '../generate/migration.ts';
+import { tiedPair } from '../generate/tied-pair.ts';
 import { planOf } from './planned.ts';
 
 const engine = createEngine(loadHighsNode);
@@ -35,6 +39,17 @@ test('budgets hold an application in its region, and the bound knows that', asyn
   const plan = await planFor({ budgets: 1 });
   expect(regionsOf(plan)).toEqual(['r0']);
   expect(Number(plan.objective.levels[0].gap)).toBeLessThan(0.15);
+});
+
+test('a budget that just allows one slot holds nothing', async () => {
+  const disruptionBudgets = [{ name: 'web', workloads: ['web'], maxUnavailable: 2 }];
+  const pair = tiedPair();
+  const other = { name: 'other', requests: { cpu: 1 }, replicas: { r0a: 1 } };
+  const snapshot = { ...pair, workloads: [...pair.workloads, other], disruptionBudgets };
+  const options = { budgets: { replicasPerSlot: 3 } };
+  const found = reachOf(toProblem(snapshot, resolveOptions(snapshot, options)));
+  expect([...(found?.reach ?? [])]).toEqual([0b1111, 0b1111, 0b1111, 0b1111]);
+  expect((await planOf(snapshot, options, engine)).cost.after).toBe('1');
 });
 
 test('where limits hold only in the end, it crosses in several slots, which a later plan keeps', async () => {
