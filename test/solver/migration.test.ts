@@ -10,6 +10,7 @@ import { reachOf } from '../../src/solver/auto/selection/reachable.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { type MigrationShape, migration } from '../generate/migration.ts';
 import { tiedPair } from '../generate/tied-pair.ts';
+import { service } from '../generate/zoned-regions.ts';
 import { planOf } from './planned.ts';
 
 const engine = createEngine(loadHighsNode);
@@ -58,6 +59,16 @@ test('where limits hold only in the end, it crosses in several slots, which a la
   expect(plan.slots.length).toBeGreaterThan(1);
   const later = await planFor({ budgets: 1 }, { latencyIn: 'end', from: startFrom(plan), workLimit: 1 });
   expect(later.cost.after).toBe(plan.cost.after);
+});
+
+test('a hold narrows a zone spread, so a node that stays behind does not take its room', async () => {
+  const { workloads: [web, store], ...rest } = tiedPair();
+  const { labels, topologySpreadConstraints } = service('web', { cpu: 1, memory: 1 }, [], { apart: false, spread: true });
+  const archive = { name: 'archive', requests: { cpu: 3 }, replicas: { r0b: 1 }, movable: false };
+  const snapshot = { ...rest, workloads: [{ ...web, labels, topologySpreadConstraints, replicas: { r1a: 1, r1b: 1 } }, { ...store, replicas: { r1a: 1 } }, archive] };
+  const { holds } = await planOf(snapshot, { holdLocations: true, maxMoves: 0 }, engine);
+  expect(holds?.workloads).toContainEqual(expect.objectContaining({ workload: 'default/web', strength: 'required' }));
+  expect(holds?.unprotected).toEqual([]);
 });
 
 const PACED: Options = { latencyIn: 'end', budgets: { nodesPerSlot: 1 } };

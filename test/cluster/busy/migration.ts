@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { billOf } from '../../../src/model/bill/statement.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
@@ -15,7 +16,6 @@ import { holdAndRelease, quickRollouts } from './holds.ts';
 import type { Driver, Scenario } from './scenario.ts';
 
 const SEARCH = ['--work-limit', '300000'];
-const HOURS_PER_MONTH = 730;
 
 /** Each service has a replica in every zone of r0, and a budget. Each zone of r1 has two nodes at a quarter of the price. */
 function shop(services: number, zones: number): Snapshot {
@@ -68,15 +68,22 @@ async function planned(user: Driver, { calls, latency }: Snapshot, ...flags: str
 }
 
 function advised(services: number, zones: number): Scenario {
-  const snapshot = shop(services, zones);
+  const tied = shop(services, zones);
+  // This workload keeps nodes in r0, to which a rollout could return.
+  const archive = { name: 'archive', requests: { cpu: '100m' }, replicas: { 'r0a-0': 1 } };
+  const snapshot = { ...tied, workloads: [...tied.workloads, archive] };
   return {
     name: `${services} services follow the report to a cheaper region, and survive releases and a lost node`,
     snapshot,
-    customize: spread,
+    customize(spec, name) {
+      spread(spec, name);
+      if (name === 'archive') spec.template.spec['nodeSelector'] = { [ZONE]: 'r0a' };
+    },
     isSlow: services > 2,
     async play(user) {
       const { gradualMove }: Report = JSON.parse(await planned(user, snapshot, ...SEARCH, '-o', 'report'));
       assert.ok(gradualMove, 'the report offers no move');
+      assert.match(await planned(user, snapshot, ...SEARCH, ...gradualMove.flags), /--hold-locations/);
       const { plan, ...outcome } = await holdAndRelease(
         user,
         user.cluster.restrictedKubeconfig,
@@ -86,11 +93,11 @@ function advised(services: number, zones: number): Scenario {
       );
       const left = new Set((await user.nodes()).map(({ metadata }) => metadata.name));
       const nodes = snapshot.nodes.filter(({ name }) => left.has(name));
-      assert.deepEqual([...new Set(nodes.map(({ labels }) => labels?.[REGION]))], ['r1']);
-      assert.equal(
-        nodes.reduce((sum, node) => sum + HOURS_PER_MONTH * Number(node.pricePerHour), 0),
-        Number(gradualMove.monthlyBill),
-      );
+      const bill = nodes.reduce((sum, node) => sum + Number(node.pricePerHour), 0);
+      assert.equal(bill, Number(billOf(plan).after));
+      for (const { name } of tied.workloads)
+        for (const { spec } of await user.pods(name)) assert.match(spec.nodeName ?? '', /^r1/);
+      assert.equal(outcome.patches, services);
       assert.deepEqual([outcome.broken, outcome.stalled, outcome.stranded], [[[], [], []], [], 0]);
     },
   };

@@ -135,7 +135,7 @@ export class LocalRoom {
         own.values().every((location) => this.nodesFor(workload, location).length > 0)
         ? lasting
         : 'none';
-    const pods = this.#scenarios.surgePods(workload);
+    const pods = this.#scenarios.surgePods(workload).map((pod) => ({ ...pod, locations }));
     if (this.#scheduler.place(pods, () => nodes.flat()).some(({ node }) => node === undefined)) return 'none';
     return [...nodes, nodes.flat()].some((some) => this.#survivesSplit(workload, pods.length, some))
       ? lasting

@@ -36,12 +36,13 @@ export function withoutEarlierHolds(
   isReplaced: (workload: number) => boolean = () => false,
 ): IndexedSnapshot {
   const { nodes, workloads, network } = indexed;
-  if (!workloads.some(({ nodeTerms }) => holdIn(nodeTerms))) return indexed;
+  if (!workloads.some(({ nodeTerms }) => holdIn(nodeTerms))) return { ...indexed, isPatched: true };
   const ownTerms = termsWithoutHold(
     nodes.map(({ labels }, node) => ({ labels, location: network.names?.[network.of[node]] })),
   );
   return {
     ...indexed,
+    isPatched: true,
     workloads: workloads.map((facts, w) => {
       const hold = holdIn(facts.nodeTerms);
       return hold === 'preferred' || (hold && isReplaced(w))
