@@ -23,12 +23,18 @@ const Payload = z.object({
 
 /** Grafana fires these, with a rule's other labels, when it cannot evaluate the rule. They say nothing about cost. */
 const FAILED_QUERIES = ['DatasourceError', 'DatasourceNoData'];
+/** A rule that treats a failed query as Alerting fires under its own name. `Error, KeepLast` continues a real alert. */
+const FAILED_STATES = ['Error', 'NoData'];
 
 export const alertmanager: Source = {
   needs: [],
   read(payload) {
     const { alerts } = readAs(Payload, payload);
-    const evaluated = alerts.filter(({ labels }) => !FAILED_QUERIES.includes(labels['alertname']));
+    const evaluated = alerts.filter(
+      ({ labels, annotations }) =>
+        !FAILED_QUERIES.includes(labels['alertname']) &&
+        !FAILED_STATES.includes(annotations?.['grafana_state_reason'] ?? ''),
+    );
     const relevant = evaluated.length > 0 ? evaluated : alerts;
     const firing = relevant.filter(({ status }) => status === 'firing');
     const told = firing.length > 0 ? firing : relevant;

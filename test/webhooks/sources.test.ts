@@ -220,6 +220,15 @@ test.each(['DatasourceError', 'DatasourceNoData'])("Grafana's %s is no cost aler
   expect(of(failed, { ...real, status: 'resolved' }).state).toBe('resolved');
 });
 
+test.each([
+  ['Error', 'below-threshold'],
+  ['NoData', 'below-threshold'],
+  ['NoData, KeepLast', 'firing'],
+])("an alert with Grafana's state reason %s is %s", (reason, state) => {
+  const { read, example } = SOURCES.alertmanager;
+  expect(read(changed(example, { 'alerts.0.annotations.grafana_state_reason': reason })).state).toBe(state);
+});
+
 test("Google's cost anomaly fires, whatever the endpoint's threshold", () => {
   const { read, example } = SOURCES['gcp-budgets'];
   const anomalyName = 'billingAccounts/1/anomalies/2';
