@@ -1,6 +1,6 @@
 import { type JsonRecord, recordAt, recordsIn } from '../../src/input/record.ts';
 import { NODE_POOL } from '../../src/kubernetes/groups/node-pool.ts';
-import { withTargetTypes } from '../../src/kubernetes/input/add-ons.ts';
+import { BINDING_APIS, withTargetTypes } from '../../src/kubernetes/input/add-ons.ts';
 import { ApiError, throwUnless } from './api-error.ts';
 import type { Collected } from './collect.ts';
 import type { Kube } from './kube.ts';
@@ -78,9 +78,13 @@ export async function withBindings<Service extends object>(
   services: readonly Service[],
 ): Promise<Service[]> {
   if (!services.some((service) => recordAt(service, 'spec')['selector'])) return [...services];
-  const get = (path: string) =>
-    kube.get<JsonRecord>(`/apis/elbv2.k8s.aws/v1beta1${path}`).catch(throwUnless(403, 404));
+  const get = (path: string) => kube.get<JsonRecord>(`/apis/${path}`).catch(throwUnless(403, 404));
   // Anyone may read discovery, so a cluster without the kind logs no forbidden request.
-  const list = (await get('')) && (await get('/targetgroupbindings'));
-  return withTargetTypes(services, recordsIn(list?.['items']));
+  const lists = await Promise.all(
+    BINDING_APIS.map(async (api) => (await get(api)) && get(`${api}/targetgroupbindings`)),
+  );
+  return withTargetTypes(
+    services,
+    lists.flatMap((list) => recordsIn(list?.['items'])),
+  );
 }

@@ -41,7 +41,7 @@ const SERVICES: Rule[] = [{ apiGroups: [''], resources: ['services'], verbs: ['l
 
 /** Which Services have an AWS load balancer that sends to pods. Only the chart's `awsLoadBalancers.enabled` binds it. */
 const LOAD_BALANCERS: Rule[] = [
-  { apiGroups: ['elbv2.k8s.aws'], resources: ['targetgroupbindings'], verbs: ['list'] },
+  { apiGroups: ['elbv2.k8s.aws', 'eks.amazonaws.com'], resources: ['targetgroupbindings'], verbs: ['list'] },
 ];
 
 /** Sizes, limits and budgets of node groups, and the room that autoscalers and rollouts need. */

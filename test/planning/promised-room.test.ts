@@ -195,13 +195,15 @@ describe('a writer of a shared volume', () => {
 });
 
 test.each([
-  [true, 'readinessGate'],
-  [false, undefined],
-])('a run that may list TargetGroupBindings (%s) needs %s', async (mayList, need) => {
+  [true, 'elbv2.k8s.aws/v1beta1', 'readinessGate'],
+  [true, 'eks.amazonaws.com/v1', 'readinessGate'],
+  [false, 'elbv2.k8s.aws/v1beta1', undefined],
+])('a run that may list TargetGroupBindings (%s) of %s needs %s', async (mayList, api, need) => {
   const metadata = { name: 'web', namespace: 'shop' };
   const get = async (path: string) => {
     if (path.endsWith('/services')) return { items: [{ metadata, spec: { selector: { app: 'web' } } }] };
-    if (path.endsWith('/v1beta1')) return {};
+    if (!path.includes(api)) throw new ApiError(404, 'NotFound', 'not found');
+    if (path.endsWith(api)) return {};
     if (!mayList) throw new ApiError(403, 'Forbidden', 'forbidden');
     return { items: [{ metadata, spec: { targetType: 'ip', serviceRef: { name: 'web' } } }] };
   };

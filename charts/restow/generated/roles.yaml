@@ -193,6 +193,7 @@ metadata:
 rules:
   - apiGroups:
       - elbv2.k8s.aws
+      - eks.amazonaws.com
     resources:
       - targetgroupbindings
     verbs:

@@ -10,8 +10,10 @@ const ADD_ONS = {
   PodTemplate: '',
   Rollout: 'argoproj.io',
   Service: '',
-  TargetGroupBinding: 'elbv2.k8s.aws',
 } as const;
+
+/** Where the AWS Load Balancer Controller and EKS Auto Mode keep their TargetGroupBindings. */
+export const BINDING_APIS = ['elbv2.k8s.aws/v1beta1', 'eks.amazonaws.com/v1'];
 
 /** Pod annotations of the webhooks that resize pods: the VPA, CAST AI, Datadog and Kube Startup CPU Boost. */
 export const RESIZER_MARKS =
@@ -27,7 +29,9 @@ export const TARGET_TYPES = [
 ];
 
 export function isAddOn({ apiVersion, kind }: JsonRecord): boolean {
-  return ADD_ONS[kind as keyof typeof ADD_ONS] === groupOf(String(apiVersion));
+  const group = groupOf(String(apiVersion));
+  if (kind === 'TargetGroupBinding') return BINDING_APIS.some((api) => groupOf(api) === group);
+  return ADD_ONS[kind as keyof typeof ADD_ONS] === group;
 }
 
 export function isService(object: JsonRecord): boolean {
