@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { prune } from '../../src/kubernetes/input/prune.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
-import { advised } from './advised.ts';
+import { apart, over } from '../kubernetes/pod-specs.ts';
+import { advised, prepared } from './advised.ts';
 
 function cronJob(name: string, memory: string, more: object = {}, podSpec: object = {}) {
   const containers = [
@@ -71,4 +72,23 @@ test('one spare node of the same type stays for pods with a DRA claim, and the d
   );
   expect(removed.filter((name) => ['n4', 'n5'].includes(name))).toEqual(['n5']);
   expect(codes).toContain('device-claims');
+});
+
+test.each([
+  ['no rule', {}, ['a1']],
+  ['anti-affinity', { affinity: { podAntiAffinity: apart('web') } }, ['a1', 'a2', 'a3']],
+  ['anti-affinity to others', { affinity: { podAntiAffinity: apart('db') } }, ['a1']],
+  ['a zone spread', over(), ['a1', 'b1']],
+])('the places of a sleeping workload with %s', (_, spec, kept) => {
+  const zoned = ['a1', 'a2', 'a3', 'b1'].map((name) =>
+    node(name, {}, { labels: { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': name[0] } }),
+  );
+  const hpa = {
+    apiVersion: 'autoscaling/v2',
+    kind: 'HorizontalPodAutoscaler',
+    metadata: { name: 'web', namespace: 'shop' },
+    spec: { scaleTargetRef: { kind: 'Deployment', name: 'web' }, minReplicas: 3, maxReplicas: 9 },
+  };
+  const { snapshot } = prepared(list(zoned, deployment('web', [], { spec }), hpa));
+  expect(snapshot.nodes.filter(({ removable }) => removable === false).map(({ name }) => name)).toEqual(kept);
 });

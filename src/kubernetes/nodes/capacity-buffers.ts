@@ -88,7 +88,8 @@ function chunksOf(
 
 /** The pod that an object's `template` describes, without its host ports. */
 export function podOfTemplate(holder: JsonRecord, namespace: string): ClusterPod | undefined {
-  const template = { spec: recordAt(holder, 'template', 'spec') };
+  const labels = recordAt(holder, 'template', 'metadata', 'labels');
+  const template = { metadata: { labels }, spec: recordAt(holder, 'template', 'spec') };
   if (!('containers' in template.spec)) return undefined;
   const object = {
     kind: 'Pod',

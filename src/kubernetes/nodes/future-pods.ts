@@ -4,6 +4,7 @@ import { taintsByChoice } from '../../model/scheduling/node-selection.ts';
 import { NODE_POOL } from '../groups/node-pool.ts';
 import { NO_AMOUNTS } from '../input/amounts.ts';
 import type { ClusterPod } from '../pods/pod.ts';
+import { nodesForNextReplica } from '../scheduling/next-replica.ts';
 import type { Warnings } from '../warnings.ts';
 import { podOfTemplate, roomFor, type Sources } from './capacity-buffers.ts';
 import type { ClusterNode } from './node.ts';
@@ -48,8 +49,13 @@ export function holdFuturePods(
   }
   for (const { title, pod, replicas } of sleepingWorkloads(sources)) {
     if (nodes.some((node) => grows(node) && roomFor(pod, node, []) > 0)) continue;
-    const hosts = new Set(Array.from({ length: replicas }, () => hold(pod, nodes)));
-    for (const node of hosts) if (node) warnings.add('scaled-to-zero', title, node.name);
+    const hosts: ClusterNode[] = [];
+    while (hosts.length < replicas) {
+      const node = hold(pod, nodesForNextReplica(pod, hosts, nodes));
+      if (node === undefined) break;
+      hosts.push(node);
+    }
+    for (const node of new Set(hosts)) warnings.add('scaled-to-zero', title, node.name);
   }
   const claims = (node: ClusterNode): ClusterPod[] => (hosted.get(node.name) ?? []).filter(claimsDevice);
   for (const [type, alike] of Map.groupBy(nodes, ({ instanceType }) => instanceType)) {
