@@ -148,3 +148,21 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
     });
   },
 );
+
+test.each([
+  ['web', 'db'],
+  ['db', 'web'],
+])('the pending part of a running workload keeps the limit from %s to %s', async (from, to) => {
+  const running = ['web', 'db'].map((name) => ({
+    name,
+    requests: { cpu: 2 },
+    replicas: { 'frankfurt-0': 1 },
+  }));
+  const unlimited = { ...cluster(1), workloads: [...running, waiting('web.pending', 2)] };
+  const snapshot = { ...unlimited, calls: [call(from, to)] };
+  expect(placesOf(await plan(snapshot, { makeRoom: true }), 'web.pending')).toEqual(['amsterdam']);
+  const { slots, room, options } = await plan(unlimited, { makeRoom: true });
+  expect(check(snapshot, { slots, room, options }).violations).toMatchObject([
+    { rule: 'room', subject: `default/${from} -> default/${to}` },
+  ]);
+});

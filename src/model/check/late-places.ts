@@ -1,4 +1,5 @@
 import { routeUnder } from '../network/routes.ts';
+import { pendingParts } from '../replicas/owners.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { refKey, workloadKey } from '../snapshot.ts';
 import type { CheckContext } from './context.ts';
@@ -14,13 +15,18 @@ type Locations = (workload: string) => ReadonlySet<number>;
  */
 export function latePlaces(
   { workloads, calls = [], paths = [] }: Snapshot,
-  { deployment: indexed, replay, plan }: CheckContext,
+  { deployment: indexed, replay, plan, options }: CheckContext,
 ): string[] {
   const { network } = indexed;
   const places = Map.groupBy(
     plan.room?.places.filter(({ surge }) => !surge) ?? [],
     ({ workload }) => workload,
   );
+  const parts = options.makeRoom ? pendingParts({ workloads }) : new Map<string, string>();
+  for (const [key, part] of parts) {
+    const ofPart = places.get(part);
+    if (ofPart) places.set(key, ofPart);
+  }
   const stated = new Map(workloads.map((workload) => [workloadKey(workload), workload]));
   const [today, moved] = bothPlacements(indexed, replay).map(
     (placement): Locations =>
@@ -34,7 +40,8 @@ export function latePlaces(
   const lateCalls = calls.flatMap(({ maxLatencyMicroseconds: limit, reach, ...ends }) => {
     const [from, to] = [refKey(ends.from), refKey(ends.to)];
     if (limit === undefined || !(places.has(from) || places.has(to))) return [];
-    const { routing, pending = 0 } = stated.get(to) ?? {};
+    const { routing } = stated.get(to) ?? {};
+    const { pending = 0 } = stated.get(parts.get(to) ?? to) ?? {};
     const call = { nearest: reach === 'nearest', route: reach ? undefined : routeUnder(routing) };
     const worst = (callers: ReadonlySet<number>, callees: ReadonlySet<number>): number =>
       callees.size === 0

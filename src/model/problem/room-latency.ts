@@ -5,16 +5,24 @@ import { refKey, workloadKey } from '../snapshot.ts';
 import { locationsOf } from './latency.ts';
 import type { PendingPods, Room, RoomLimit } from './room-form.ts';
 
-/** @param running the names of the problem's workloads, in its order */
+/**
+ * @param running the names of the problem's workloads, in its order
+ * @param parts the pending workloads that share the limits of a running one, by its key
+ */
 export function roomLatency(
   { nodes, workloads, calls = [], paths = [] }: Snapshot,
   running: readonly string[],
   pods: readonly PendingPods[],
+  parts: ReadonlyMap<string, string> = new Map(),
 ): Pick<Room, 'latency'> {
   const ofRunning = new Map(running.map((key, template) => [key, template]));
   const ofPending = new Map(
     pods.filter(({ isSurge }) => !isSurge).map(({ name, template }) => [name, template]),
   );
+  for (const [key, part] of parts) {
+    const template = ofPending.get(part);
+    if (template !== undefined) ofPending.set(key, template);
+  }
   const routes = new Map(workloads.map((each) => [workloadKey(each), routeUnder(each.routing)]));
   const limitOf = (
     refs: readonly string[],

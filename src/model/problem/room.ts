@@ -3,6 +3,7 @@ import { gpusIn, isGpu } from '../options/gpu-headroom.ts';
 import { openedIn, openedName } from '../options/openable.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { resourceUnits } from '../quantity.ts';
+import { pendingParts } from '../replicas/owners.ts';
 import { countReplicas } from '../replicas/placement.ts';
 import { podDemands } from '../scheduling/pod-selection.ts';
 import { isShared } from '../scheduling/volumes.ts';
@@ -108,6 +109,8 @@ export function roomOf(
       snapshot,
       running.map(({ key }) => key),
       pending,
+      // Other plans keep room wherever the scheduler may start the pod, since a slow replica is better than none.
+      options.makeRoom ? pendingParts(snapshot) : undefined,
     ),
     ...(options.makeRoom && { network: roomNetwork(snapshot, indices, options) }),
     groupDevice: Int32Array.from(variants, (variant) => variant?.device ?? -1),

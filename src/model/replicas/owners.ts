@@ -9,3 +9,14 @@ export function ownerKey(workload: string): string {
 export function workloadsByOwner({ workloads }: Pick<Snapshot, 'workloads'>): Map<string, Workload[]> {
   return Map.groupBy(workloads, (workload) => ownerKey(workloadKey(workload)));
 }
+
+/** A conversion lists the pending pods of a running workload `web` as `web.pending`. Maps the first key to the second. */
+export function pendingParts({ workloads }: Pick<Snapshot, 'workloads'>): Map<string, string> {
+  const waiting = new Set(workloads.filter(({ pending }) => pending).map(workloadKey));
+  return new Map(
+    workloads
+      .map(workloadKey)
+      .filter((key) => !waiting.has(key) && waiting.has(`${key}.pending`))
+      .map((key) => [key, `${key}.pending`]),
+  );
+}
