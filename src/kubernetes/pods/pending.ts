@@ -13,6 +13,7 @@ import { Warnings } from '../warnings.ts';
 import { keyOf, type PlacedWorkload, toWorkloads } from '../workloads/workloads.ts';
 import { isDaemonPod } from './daemons.ts';
 import { gangOf } from './gang.ts';
+import { ignoringLostPods, isLost } from './lost-pods.ts';
 import type { PlacedPod } from './placed-pod.ts';
 import type { ClusterPod } from './pod.ts';
 import { PodsByLabels } from './pods-by-labels.ts';
@@ -69,6 +70,7 @@ export function pendingWorkloads(
   );
   if (byLabels.isTooMuch) return [];
   const users = usersOfClaims(pods);
+  const hasLostPods = running.some((each) => isLost(each.pods[0]));
   const sayable = waiting.flatMap((pod): PlacedPod[] => {
     if (rules.reasonsOf(pod).length > 0) return [];
     const volumes = cluster.volumes.demandsOf(pod, undefined);
@@ -96,7 +98,7 @@ export function pendingWorkloads(
       demands,
       requests,
       running: requests,
-      rules: rules.of(pod),
+      rules: hasLostPods ? ignoringLostPods(rules.of(pod)) : rules.of(pod),
       preferences: rules.preferencesOf(pod),
     };
     return [{ ...common, limits: NO_AMOUNTS, node: '', volumes: [], reasons: [] }];
