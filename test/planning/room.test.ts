@@ -6,7 +6,16 @@ import type { Settings } from '../../src/planning/prepare.ts';
 import { createReport } from '../../src/planning/report/report.ts';
 import { roomOffer as offerOf, roomOfferText } from '../../src/planning/report/room.ts';
 import { pendingLines } from '../../src/planning/report/wording.ts';
-import { deployment, list, node, type PodParts, pod, reasonsOf, workloadOf } from '../kubernetes/objects.ts';
+import {
+  budget,
+  deployment,
+  list,
+  node,
+  type PodParts,
+  pod,
+  reasonsOf,
+  workloadOf,
+} from '../kubernetes/objects.ts';
 import { advised, prepared } from './advised.ts';
 
 const GPU = 'nvidia.com/gpu';
@@ -83,6 +92,22 @@ describe('the headline', () => {
       await headlineOf(list(...web, waiting('llm', asking({ cpu: '4' }))), { openable }, { n1: 5 }),
     ).toBe(
       'Nothing to save as it is: no plan was found that saves and keeps room for pending pods, but one with --ignore-pending may save up to 78 %',
+    );
+  });
+
+  test('names a failed node, and so does the remedy for the budget that it uses up', async () => {
+    const down = { status: { conditions: [{ type: 'Ready', status: 'False' }] } };
+    const pods = deployment('web', ['n1', 'n2'], asking({ cpu: '3' }));
+    Object.assign(pods.at(-1) ?? {}, down);
+    const pdb = budget('web', { maxUnavailable: 1, selector: { matchLabels: { app: 'web' } } });
+    const objects = [node('n1'), node('n2', {}, down), node('n3'), pods];
+    const openable = [{ name: 'small', count: 1, pricePerHour: 1, allocatable: { cpu: 2, pods: 9 } }];
+    const lost = [node('n2', {}, down), deployment('llm', ['n2'], { ...asking({ cpu: '4' }), ...down })];
+    const headline = await headlineOf(list(...web, ...lost), { openable }, { n1: 5, n2: 1 });
+    const { blockers } = await reportOf(list(...objects, pdb), { ...NO_RESERVE, workLimit: 20_000 });
+    expect(headline).toMatch(/keeps room for all pods while n2 is not Ready/);
+    expect(blockers.find(({ cause }) => cause === 'disruption-budget')?.remedy).toBe(
+      'repair or replace n2, whose lost pods count against the budget',
     );
   });
 

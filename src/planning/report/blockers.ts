@@ -10,6 +10,7 @@ import { counted } from '../../model/values/counted.ts';
 import { allOf, PodRemedies, type Remedy } from '../../reasons/remedies.ts';
 import { hostsOf } from '../hosts.ts';
 import { pinCodesOf } from '../older-files.ts';
+import { budgetRemedy } from './failed-nodes.ts';
 import type { Blocker, Report } from './format.ts';
 import { savingTest } from './saving-test.ts';
 import { settingNames } from './setting-names.ts';
@@ -109,7 +110,9 @@ export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
         remedy:
           cause === 'recreate'
             ? restartText(restarts, plan)
-            : (CAUSES[cause]?.remedy ?? remedyFor(cause as ReasonCode)),
+            : cause === 'disruption-budget'
+              ? budgetRemedy(snapshot, workloads)
+              : (CAUSES[cause]?.remedy ?? remedyFor(cause as ReasonCode)),
         flags: remedy?.flags ?? [],
       };
     },

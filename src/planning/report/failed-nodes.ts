@@ -1,13 +1,14 @@
 /** What a report says about nodes that are not Ready: where their pods go, and which part of the saving they are. */
 
+import { remedyFor } from '../../kubernetes/pins/reasons.ts';
 import { billOf } from '../../model/bill/statement.ts';
-import { ownerKey } from '../../model/replicas/owners.ts';
+import { ownerKey, workloadsByOwner } from '../../model/replicas/owners.ts';
 import { countsOf, occupiedNodes } from '../../model/replicas/placement.ts';
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
-import { type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import type { Solved } from '../solve-request.ts';
 import { billToday } from './bill-today.ts';
-import { monthlyAmount, roughly, sentence, signedMoney, sumOfPrices } from './wording.ts';
+import { monthlyAmount, roughly, sentence, signedMoney, someOf, sumOfPrices } from './wording.ts';
 
 export function failedNodes({ nodes }: Snapshot): Snapshot['nodes'] {
   return nodes.filter(({ ready, removableReason }) => ready === false && removableReason !== 'starting');
@@ -19,6 +20,24 @@ export function failedNodesText(solved: Solved, names: string): string {
   return [`Not Ready: ${names}.`, savingPart(solved, failed), roomPart(solved, failed)]
     .filter(Boolean)
     .join(' ');
+}
+
+/** What frees workloads that their disruption budgets pin. A budget that a failure has used up is doing its job. */
+export function budgetRemedy(snapshot: Snapshot, pinned: readonly Workload[]): string {
+  const failed = new Set(failedNodes(snapshot).map(({ name }) => name));
+  const owners = workloadsByOwner(snapshot);
+  const lost = pinned.map((workload) =>
+    (owners.get(ownerKey(workloadKey(workload))) ?? []).flatMap((part) => [
+      ...failed.intersection(countsOf(part)),
+    ]),
+  );
+  const names = [...new Set(lost.flat())].sort();
+  const relax = remedyFor('disruption-budget');
+  if (names.length === 0) return relax;
+  const repair = `repair or replace ${someOf(names, 40)}, whose lost pods count against the budget`;
+  return lost.every(({ length }) => length > 0)
+    ? repair
+    : `${repair}; for workloads with no pod there, ${relax}`;
 }
 
 function savingPart(solved: Solved, failed: Snapshot['nodes']): string | undefined {
