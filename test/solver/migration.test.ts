@@ -62,12 +62,27 @@ test('where limits hold only in the end, it crosses in several slots, which a la
 });
 
 test('a hold narrows a zone spread, so a node that stays behind does not take its room', async () => {
-  const { workloads: [web, store], ...rest } = tiedPair();
-  const { labels, topologySpreadConstraints } = service('web', { cpu: 1, memory: 1 }, [], { apart: false, spread: true });
+  const {
+    workloads: [web, store],
+    ...rest
+  } = tiedPair();
+  const { labels, topologySpreadConstraints } = service('web', { cpu: 1, memory: 1 }, [], {
+    apart: false,
+    spread: true,
+  });
   const archive = { name: 'archive', requests: { cpu: 3 }, replicas: { r0b: 1 }, movable: false };
-  const snapshot = { ...rest, workloads: [{ ...web, labels, topologySpreadConstraints, replicas: { r1a: 1, r1b: 1 } }, { ...store, replicas: { r1a: 1 } }, archive] };
+  const snapshot = {
+    ...rest,
+    workloads: [
+      { ...web, labels, topologySpreadConstraints, replicas: { r1a: 1, r1b: 1 } },
+      { ...store, replicas: { r1a: 1 } },
+      archive,
+    ],
+  };
   const { holds } = await planOf(snapshot, { holdLocations: true, maxMoves: 0 }, engine);
-  expect(holds?.workloads).toContainEqual(expect.objectContaining({ workload: 'default/web', strength: 'required' }));
+  expect(holds?.workloads).toContainEqual(
+    expect.objectContaining({ workload: 'default/web', strength: 'required' }),
+  );
   expect(holds?.unprotected).toEqual([]);
 });
 

@@ -1,10 +1,11 @@
 /** The cluster after a plan and the removal of its nodes, and what rollouts can do to it under some holds. */
-import { measuredMemory } from '../measured-memory.ts';
+
 import type { Plan } from '../../plan.ts';
 import { holdIn } from '../../scheduling/holds.ts';
 import { once } from '../../values/memoized.ts';
 import type { CheckContext } from '../context.ts';
 import type { IndexedSnapshot } from '../indexed-snapshot.ts';
+import { measuredMemory } from '../measured-memory.ts';
 import { placedInTheEnd } from '../outcome.ts';
 import type { Placement } from '../placements.ts';
 import { knownDemand } from '../reserve-demand.ts';
