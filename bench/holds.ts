@@ -8,7 +8,7 @@ import { mulberry32 } from '../test/generate/random.ts';
 import { publicApps, withLimits } from './call-offers/public-apps.ts';
 import { measure, median, printRow } from './fleets/measure.ts';
 
-const [PRICE, WORK_LIMIT] = ['0.000002', 1_000_000];
+const PRICE = '0.000002';
 const { values, positionals } = readFlags(process.argv.slice(2), { 'node-loss': { type: 'boolean' } });
 const [part, ...names] = positionals;
 
@@ -73,10 +73,9 @@ const heldIn = ({ holds }: Plan, strength: string): string[] =>
 async function cost(): Promise<void> {
   const options = {
     communicationPrice: PRICE,
-    workLimit: WORK_LIMIT,
     reserve: { rollouts: true, nodeLoss: values['node-loss'] },
   };
-  await measure(inputOf('regions:9:1'), { ...options, holdLocations: true });
+  await measure(inputOf('regions:9:1'), { ...options, holdLocations: true, workLimit: 200_000 });
   printRow('Input', 'Workloads', 'Without local room', 'Saving, %', 'CPU ratio', 'Limits', 'Unprotected');
   const [losses, ratios]: number[][] = [[], []];
   for (const name of names) {
@@ -130,14 +129,7 @@ async function releases(): Promise<void> {
         ...drawn,
         nodes: drawn.nodes.map((node) => ({ ...node, pricePerHour: `${node.pricePerHour}` })),
       };
-      const flags = [
-        '--communication-price',
-        PRICE,
-        '--work-limit',
-        `${WORK_LIMIT}`,
-        '--nodes-per-slot',
-        '100%',
-      ];
+      const flags = ['--communication-price', PRICE, '--nodes-per-slot', '100%'];
       const { plan, broken, stalled, stranded } = await bed.play(
         snapshot,
         (cluster) => holdAndRelease(new Driver(cluster), cluster.kubeconfig, snapshot, ...flags),

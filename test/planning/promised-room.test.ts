@@ -105,6 +105,21 @@ describe('holds', () => {
     expect(await holdsOf(snapshot)).toEqual(['shop/api wa preferred', 'shop/web wa preferred']);
   });
 
+  test('a region whose holds end preferred keeps no room of its own for a lost node', async () => {
+    const large = node('wa9', { cpu: '16' }, { labels: { [ZONE]: 'wa', 'restow.dev/price-per-hour': '1' } });
+    const far = node('na1', { cpu: '32' }, { labels: { [ZONE]: 'na', 'restow.dev/price-per-hour': '1' } });
+    const snapshot = linked(
+      [large, far],
+      nodes('wa1 wa2'),
+      app('reports', 'na1', '1', { nodeSelector: { [ZONE]: 'na' } }),
+      app('web', 'wa1 wa1 wa2'),
+      app('api', 'wa9 '.repeat(15)),
+    );
+    const { cost, holds } = await plan(snapshot, { ...HOLD, maxMoves: 1 });
+    expect(cost.saved).toBe('1');
+    expect(holds?.workloads.map(({ strength }) => strength)).toEqual(['preferred', 'preferred']);
+  });
+
   test('the checker and the report judge the holds that a plan states', async () => {
     const snapshot = linked(regions());
     const found = await plan(snapshot, HOLD);
