@@ -2,11 +2,12 @@
  * `npm run bench -- advice [FIRST_SEED] [COUNT]`: follows every option that a first screen advises, on inputs with mixed
  * features. Each line shows the option, and whether the plan does what the report said.
  */
-import { plan as planOf, report as reportOf } from '../client/library.ts';
+import { report as reportOf } from '../client/library.ts';
 import { SCREEN_LINES, screenAdvice, screenTop } from '../client/terminal/first-screen.ts';
 import { billOf } from '../src/model/bill/statement.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
+import { tightPacking } from '../src/planning/report/advice.ts';
 import type { Report } from '../src/planning/report/format.ts';
 import { monthlyAmount, signedMoney } from '../src/planning/report/wording.ts';
 import { mixedFeatures } from '../test/generate/mixed-features.ts';
@@ -17,12 +18,24 @@ const [first = 1, count = 30] = process.argv.slice(2).map(Number);
 interface Advice {
   readonly flag: string;
   readonly options: Options;
-  isKept(plan: Plan): boolean;
+  isKept(plan: Plan, after: Report): boolean;
 }
 
 const monthlyBill = (plan: Plan): number => Number(monthlyAmount(signedMoney(billOf(plan).after)));
 const warns = ({ warnings }: Plan, name: string): boolean =>
   warnings.some(({ code, cause = code }) => cause === name);
+
+/** Only a workload without lasting room may leave a limit unprotected, and the plan must warn of it. */
+function holdsWhereRoom(plan: Plan): boolean {
+  const { workloads = [], unprotected = [] } = plan.holds ?? {};
+  const lacksRoom = (key: string): boolean =>
+    workloads.some(({ workload, room }) => workload === key && ['tight', 'none'].includes(room));
+  return (
+    workloads.length > 0 &&
+    warns(plan, 'unprotected-limits') === unprotected.length > 0 &&
+    unprotected.every(({ loose }) => loose.some(lacksRoom))
+  );
+}
 
 function adviceOf(report: Report): Advice[] {
   const { fasterCalls, higherFloor, gradualMove, withRepair, keepLatency, moreMoves, steps } = report;
@@ -48,7 +61,12 @@ function adviceOf(report: Report): Advice[] {
     {
       flag: '--hold-locations',
       options: { holdLocations: true },
-      isKept: (plan) => Boolean(plan.holds?.workloads.length) && !warns(plan, 'unprotected-limits'),
+      isKept: holdsWhereRoom,
+    },
+    {
+      flag: '--headroom',
+      options: { headroom: { cpu: '10%', memory: '10%' } },
+      isKept: (_, { risks }) => !risks.some(({ message }) => message === tightPacking()),
     },
     {
       flag: '--alpha',
@@ -76,7 +94,8 @@ for (let seed = first; seed < first + count; seed++) {
   const screen = [...top, ...screenAdvice(report, 80, SCREEN_LINES - top.length)].join('\n');
   for (const flag of new Set(screen.match(/--[a-z-]+/g))) {
     const advice = adviceOf(report).find((each) => each.flag === flag);
-    const isKept = advice?.isKept(await planOf(snapshot, { ...options, ...SEARCH, ...advice.options }));
+    const after = advice && (await reportOf(snapshot, { ...options, ...SEARCH, ...advice.options }));
+    const isKept = after && advice.isKept(after.plan, after);
     outcomes.push(`${flag} ${isKept ? 'works' : advice ? 'FAILS' : 'NOT TRIED'}`);
     console.log(`${seed} ${outcomes.at(-1)}${isKept ? '' : `\n${screen}`}`);
   }

@@ -50,7 +50,7 @@ function savingPart(solved: Solved, failed: Snapshot['nodes']): string | undefin
   const amount = price >= saving ? 'all' : `${roughly(monthlyAmount(price))} ${plan.cost.currency} a month`;
   // A commitment is paid for a removed node too.
   const part = solved.request.snapshot.commitments ? `up to ${amount}` : amount;
-  return sentence(`${part} of the saving is only the removal of failed nodes`);
+  return sentence(`${part} of the saving comes only from removing failed nodes`);
 }
 
 function roomPart(

@@ -184,7 +184,9 @@ export const TROUBLE: readonly Story[] = [
     assert.deepEqual([await scene.apply(), scene.site.cordoned.length], [0, 1]);
     await assertAllRun(scene);
     await scene.plan('--pack');
-    scene.assertSaid(/Not Ready: d, e\. 1,460 USD a month of the saving is only the removal of failed nodes/);
+    scene.assertSaid(
+      /Not Ready: d, e\. 1,460 USD a month of the saving comes only from removing failed nodes/,
+    );
     assert.equal(await scene.run(drain, 'd', '--yes', '--evict-rest', '--skip-wait-for-delete-timeout=1'), 0);
   }),
   story('a run cordons no node that the pods of a failed one need', SIX, HALF_FULL, async (scene) => {

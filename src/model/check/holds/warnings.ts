@@ -77,7 +77,7 @@ export function driftWarnings(after: AfterPlan, free: Exposure): Warning[] {
       (cost) => (left.costs[cost] ?? 0) < WORTH_HOLDING * (free.costs[cost] ?? 0),
     );
   const advice = helps
-    ? ` ${looseIn(left).length > 0 ? 'Reduce' : 'Prevent'} that with ${HOLD_SETTING}, which may keep more nodes and needs location labels on them.`
+    ? ` ${looseIn(left).length > 0 ? 'Reduce' : 'Prevent'} that with ${HOLD_SETTING} where there is room. It may keep more nodes, and needs location labels on them.`
     : '';
   const message = riskText(after, free, false) + advice + selectorAdvice(after, left);
   return [workloadsWarning('rollout-undoes', keysOf(after, loose), message)];
@@ -93,7 +93,7 @@ export function holdWarnings(after: AfterPlan, holds: Holds, left: Exposure): Wa
   const lacksRoom = [...limitedIn(left)].some((w) => holds.get(w)?.strength === 'preferred');
   const cause =
     (lacksRoom
-      ? ' A hold is only preferred where its locations lack room for rollouts or a lost node.'
+      ? ' A hold is preferred, not required, where its locations lack room for rollouts or a lost node.'
       : '') + selectorAdvice(after, left) ||
     ' An affinity keeps a set of locations, but not the number of pods in each.';
   const firm = keysOf(
