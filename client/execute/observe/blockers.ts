@@ -23,7 +23,7 @@ import {
   runningMs,
   uidOf,
 } from './pods.ts';
-import { isLost } from './serving.ts';
+import { isLost, isOnFailedNode, readyNodes } from './serving.ts';
 import { startupState } from './startup.ts';
 
 /** Why a group makes no progress. */
@@ -42,7 +42,7 @@ export function waitReasonOf(
   deployment: Deployment | undefined,
 ): WaitReason | undefined {
   if (deployment !== undefined && rollout !== undefined)
-    return rolloutWaitReason(deployment, allPods.all, kube?.now ?? Date.now());
+    return rolloutWaitReason(deployment, allPods.all, readyNodes(nodes.all), kube?.now ?? Date.now());
   const failure = conditionOf(deployment, 'ReplicaFailure');
   const lacksPods = pods.filter(isLive).length < (deployment?.spec?.replicas ?? 1);
   // Removing an original needs no new pod, unless it is recreated.
@@ -79,9 +79,17 @@ function conditionOf(deployment: Deployment | undefined, type: string) {
 }
 
 /** Detects a failing rollout from its pods, long before `progressDeadlineSeconds` is over. */
-function rolloutWaitReason(deployment: Deployment, pods: Iterable<Pod>, now: number): WaitReason {
-  const failing = podsOfDeployment(deployment, pods).find((pod) => lastingReason(pod, runningMs(pod, now)));
-  const why = failing ? `, and fails to start: ${fatalReason(failing)}` : '';
+function rolloutWaitReason(
+  deployment: Deployment,
+  pods: Iterable<Pod>,
+  ready: ReadonlySet<string>,
+  now: number,
+): WaitReason {
+  const own = podsOfDeployment(deployment, pods);
+  const lost = own.find((pod) => isLive(pod) && isOnFailedNode(pod, ready));
+  const outage = lost ? `, and ${lost.metadata?.name} is on ${lost.spec?.nodeName}, which is not Ready` : '';
+  const failing = own.find((pod) => lastingReason(pod, runningMs(pod, now)));
+  const why = failing ? `, and fails to start: ${fatalReason(failing)}` : outage;
   const isLasting = failing !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
   return { why: `a new version is being rolled out${why}`, isLasting };
 }
