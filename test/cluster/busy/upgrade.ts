@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { run } from '../../../sdk/tools.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { checkOut } from '../../released/checkout.ts';
 import type { KubernetesObject, List } from '../api.ts';
@@ -139,15 +140,16 @@ export const UPGRADE: readonly Scenario[] = [
       snapshot: ALL_KINDS,
       async play(user) {
         const { cluster } = user;
-        const folder = checkOut(release, cluster.folder);
-        const { slots, apply } = await runWith(cluster);
+        const command = join(checkOut(release, cluster.folder), 'client/kubectl-restow.ts');
+        const env = { KUBECONFIG: cluster.restrictedKubeconfig };
+        const { apply } = await runWith(cluster);
+        // The release makes its own plan, since those before 0.5 do not read today's files.
+        const flags = ['--allow-recreate', '--nodes-per-slot', '1', '--strategy', 'heuristic', '-o', 'json'];
+        const text = await run(process.execPath, [command, 'plan', ...flags], '.', env);
+        writeFileSync(apply[1], text);
+        const { slots }: Plan = JSON.parse(text);
         const faults = await judged(cluster, { slots, downtime: { 'default/stateful': 1 } }, async () => {
-          const old = cluster.runAlongside(
-            'released',
-            process.execPath,
-            [join(folder, 'client/kubectl-restow.ts'), ...apply],
-            { KUBECONFIG: cluster.restrictedKubeconfig },
-          );
+          const old = cluster.runAlongside('released', process.execPath, [command, ...apply], env);
           await old.until('the released client', async () => (await user.pods('adopted')).length > 2);
           await old.crash();
           assertExit(await user.run(['resume', '--take-over']), 0, /Done/);
