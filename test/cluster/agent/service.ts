@@ -29,10 +29,11 @@ export class Service {
   static async start(
     cluster: Cluster,
     args = ['serve', '--host', '0.0.0.0', '--port', '8787', '--data', '/data'],
+    folder = cluster.folder,
   ): Promise<Service> {
     const local: Record<string, string> = {
       8787: `${await freePort()}`,
-      '/data': join(cluster.folder, 'data'),
+      '/data': join(folder, 'data'),
     };
     const url = `http://127.0.0.1:${local[8787]}`;
     const server = cluster.runAlongside('server', process.execPath, [
