@@ -105,6 +105,24 @@ describe('holds', () => {
     expect(await holdsOf(snapshot)).toEqual(['shop/api wa preferred', 'shop/web wa preferred']);
   });
 
+  test.each([
+    ['wa1 wb1', ['shop/jobs na preferred']],
+    ['wa1 wa2 wb1 wb2', []],
+  ])('a workload without calls is kept out of the room for a lost node on %s', async (names, others) => {
+    const snapshot = linked(
+      nodes(`${names} na1`),
+      app('web', 'wa1 '.repeat(4), '450m'),
+      app('api', 'wb1 '.repeat(4), '450m'),
+      app('jobs', 'na1 '.repeat(8), '450m'),
+      app('logs', names, '10m', { nodeSelector: { region: 'w' } }),
+    );
+    expect(await holdsOf(snapshot)).toEqual([
+      'shop/api wa,wb required',
+      ...others,
+      'shop/web wa,wb required',
+    ]);
+  });
+
   test('a region whose holds end preferred keeps no room of its own for a lost node', async () => {
     const large = node('wa9', { cpu: '16' }, { labels: { [ZONE]: 'wa', 'restow.dev/price-per-hour': '1' } });
     const far = node('na1', { cpu: '32' }, { labels: { [ZONE]: 'na', 'restow.dev/price-per-hour': '1' } });

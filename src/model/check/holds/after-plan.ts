@@ -75,6 +75,10 @@ export class AfterPlan {
     this.#bill = bill;
   }
 
+  get coversNodeLoss(): boolean {
+    return this.#context.options.reserve?.nodeLoss === true;
+  }
+
   /** The areas in which the plan leaves the workload's replicas. */
   areasOf(workload: number): Locations {
     return this.areas.around(workload, this.drift.planned(workload).keys());
@@ -104,7 +108,7 @@ export class AfterPlan {
    */
   stranded(within: (workload: number) => Locations | undefined): Set<number> {
     const { deployment, options } = this.#context;
-    if (!options.reserve?.nodeLoss) return new Set();
+    if (!this.coversNodeLoss) return new Set();
     const { losable, exempt } = knownDemand(deployment, options);
     // The reserve takes a preferred hold for binding, but such pods do find a node today.
     const strandedToday = (node: number): Set<number> =>

@@ -4,6 +4,7 @@ import { memoized } from '../../values/memoized.ts';
 import { choosesNode } from '../node-affinity.ts';
 import type { AfterPlan, Exposure } from './after-plan.ts';
 import type { Locations } from './areas.ts';
+import type { Rollout } from './releases.ts';
 import type { Hold, Holds } from './stated.ts';
 
 /** @param free the exposure without holds */
@@ -53,10 +54,10 @@ function holdsWith(
   const rolling = [...workloads.keys()].filter(
     (w) => needed.size > 0 && workloads[w].rescheduled && !workloads[w].hasOwnVolumes,
   );
+  const rolloutsOf = (held: ReadonlySet<number>): Rollout[] =>
+    rolling.map((w) => drift.rolloutOf(w, held.has(w) ? locationsOf(w) : undefined));
   const trial = (held: ReadonlySet<number>) => {
-    const crowded = room.crowdedOut(
-      rolling.map((w) => drift.rolloutOf(w, held.has(w) ? locationsOf(w) : undefined)),
-    );
+    const crowded = room.crowdedOut(rolloutsOf(held));
     const roomOf = (w: number): Hold['room'] =>
       roomNow(w) === 'lasting' && crowded.has(w) && room.surges(w) ? 'tight' : roomNow(w);
     const firm = new Set(limited.values().filter((w) => ['lasting', 'autoscaled'].includes(roomOf(w))));
@@ -74,7 +75,24 @@ function holdsWith(
     strength: required.has(w) ? 'required' : 'preferred',
     room: firm.has(w) && !required.has(w) ? 'tight' : roomOf(w),
   });
-  return new Map(holdable.filter((w) => held.has(w)).map((w) => [w, holdOf(w)]));
+  const reserved = [...required].filter((w) => roomOf(w) === 'lasting').map(locationsOf);
+  const keptOut = intruders(after, loose.difference(held), reserved, () => rolloutsOf(held));
+  return new Map(holdable.filter((w) => held.has(w) || keptOut.has(w)).map((w) => [w, holdOf(w)]));
+}
+
+/** The unheld workloads that can take the room for a lost node in these areas, since the scheduler prefers empty nodes. */
+function intruders(
+  { coversNodeLoss, drift, room }: AfterPlan,
+  unheld: ReadonlySet<number>,
+  areas: readonly Locations[],
+  rollouts: () => Rollout[],
+): Set<number> {
+  if (!coversNodeLoss || unheld.size === 0 || areas.length === 0) return new Set();
+  const distinct = new Map(areas.map((area) => [[...area].sort((a, b) => a - b).join(), area]));
+  const eroded = room().eroded([...distinct.values()], rollouts());
+  const mayEnter = (w: number): boolean =>
+    eroded.some((area) => !area.isSupersetOf(drift.planned(w)) && !area.isDisjointFrom(drift.unheld(w)));
+  return new Set(unheld.values().filter(mayEnter));
 }
 
 /** The workload's areas, as far as its own selectors allow. An earlier hold whose limits are unknown stays as it is. */

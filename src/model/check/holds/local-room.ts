@@ -112,6 +112,14 @@ export class LocalRoom {
     return new Releases(this.#indexed, this.#scheduler, rollouts).crowdedOut();
   }
 
+  /** The areas that lose their room for a lost node in simulated releases. */
+  eroded(areas: readonly Locations[], rollouts: readonly Rollout[]): Locations[] {
+    const isEroded = new Releases(this.#indexed, this.#scheduler, rollouts).erodes(
+      areas.map((area) => [...area].flatMap((location) => this.#targets.get(location) ?? [])),
+    );
+    return areas.filter((_, i) => isEroded[i]);
+  }
+
   /** Where the workload's replicas end. */
   locationsOf(workload: number): Locations {
     return new Set(this.#scheduler.placed[workload].map(({ node }) => this.#indexed.network.of[node]));

@@ -82,6 +82,19 @@ export class Releases {
     return crowded;
   }
 
+  /** For each set of nodes, whether the releases bring in load and leave less room than its largest node has. */
+  erodes(areas: readonly (readonly number[])[]): boolean[] {
+    const before = this.#free.slice();
+    this.crowdedOut();
+    return areas.map((nodes) =>
+      this.#scored.some((k) => {
+        const cells = nodes.map((node) => node * this.#resources + k);
+        const [was, left] = [before, this.#free].map((free) => cells.reduce((sum, at) => sum + free[at], 0));
+        return left < was && cells.some((at) => left < this.#allocatable[at]);
+      }),
+    );
+  }
+
   #rollOut(rollout: Simulated): void {
     const { hosts, nodes, others } = rollout;
     const siblings = new Map<number, number>();
