@@ -66,7 +66,7 @@ function adviceOf(report: Report): Advice[] {
     {
       flag: '--headroom',
       options: { headroom: { cpu: '10%', memory: '10%' } },
-      isKept: (_, { risks }) => !risks.some(({ message }) => message === tightPacking()),
+      isKept: (_, { risks = [] }) => !risks.some(({ message }) => message === tightPacking()),
     },
     {
       flag: '--alpha',

@@ -68,7 +68,9 @@ const CORRECTED: Record<string, Corrected> = {
     options: { allowRecreate: true, reserve: 'none' },
     customize({ template: { spec } }) {
       spec['volumes'] = [{ name: 'data', nfs: { server: 'nas', path: '/' } }];
-      Object.assign(spec.containers[0], { volumeMounts: [{ name: 'data', mountPath: '/data' }] });
+      Object.assign((spec['containers'] as object[])[0], {
+        volumeMounts: [{ name: 'data', mountPath: '/data' }],
+      });
     },
     checked: /moves by recreate, but the mode of its workload is surge/,
     isRefused: true,
