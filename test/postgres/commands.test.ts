@@ -33,6 +33,7 @@ test.each([
   ['f82c0e83', 'postgres-data-6'],
   ['92f5bc2e', 'postgres-data-7'],
   ['31aedf03', 'postgres-data-8'],
+  ['31323e74', 'postgres-data-9'],
 ])('the PostgreSQL database of %s, with its queue, gives the same responses', async (_, folder) => {
   // The output of `pg_dump --inserts` after the server was killed. Never regenerate it.
   const dump = gunzipSync(readFileSync(`test/released/${folder}/dump.sql.gz`)).toString();

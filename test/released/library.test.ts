@@ -68,18 +68,27 @@ test('the options of version 0.4 work in the library, and a plan that it saved i
 });
 
 test.each([
-  ['0.5', 'plan-7'],
-  ['0.6', 'plan-8'],
-])('a plan that version %s saved opens with its rules, and is checked and continued', async (_, name) => {
-  const [saved, shop] = [`test/released/${name}.json`, 'examples/shop/snapshot.json'].map((file) =>
-    JSON.parse(readFileSync(file, 'utf8')),
-  );
-  expect(readPlan(saved)).toEqual(saved);
-  expect(check(shop, saved).violations).toEqual([]);
-  expect(
-    await plan(shop, { ...saved.rules.options, holdLocations: saved.options.holdLocations, from: saved }),
-  ).toMatchObject({
-    cost: saved.cost,
-    rules: saved.rules,
-  });
-});
+  ['0.5', 'plan-7', 'examples/shop/snapshot.json'],
+  ['0.6', 'plan-8', 'examples/shop/snapshot.json'],
+  ['0.7', 'plan-9', 'test/released/snapshot-9.json'],
+])(
+  'a plan that version %s saved opens with its rules, and is checked and continued',
+  async (_, name, input) => {
+    const [saved, shop] = [`test/released/${name}.json`, input].map((file) =>
+      JSON.parse(readFileSync(file, 'utf8')),
+    );
+    expect(readPlan(saved)).toEqual(saved);
+    expect(check(shop, saved).violations).toEqual([]);
+    expect(
+      await plan(shop, {
+        ...saved.rules.options,
+        holdLocations: saved.options.holdLocations,
+        reserve: saved.options.reserve,
+        from: saved,
+      }),
+    ).toMatchObject({
+      cost: saved.cost,
+      rules: saved.rules,
+    });
+  },
+);

@@ -1,0 +1,6 @@
+repair: true
+latencyIn: end
+holdLocations: true
+keep:
+  nodes:
+    - egress-1
