@@ -1,17 +1,102 @@
-/** What the checker gets when a plan meets a later snapshot: in `check`, `apply --strict` and a service's review. */
+/** Checks a whole plan on a later snapshot: for `check`, `apply --strict`, and a service's reviews, approvals and claims. */
+import { answerCheck, type CheckAnswer, MAX_VIOLATIONS } from '../model/check/answer.ts';
+import { checkRule } from '../model/check/index.ts';
 import { withCompliance } from '../model/compliance.ts';
+import type { InputErrors } from '../model/input-error.ts';
 import { withExistingNames } from '../model/options/existing.ts';
+import { withoutPlaceholders } from '../model/options/placeholders.ts';
 import { Options, resolveOptions } from '../model/options.ts';
-import type { PlanClaim } from '../model/plan.ts';
+import { bindingHolds } from '../model/plan/holds.ts';
+import { isSavedPlan } from '../model/plan/read.ts';
+import type { Plan, PlanClaim } from '../model/plan.ts';
+import { type PlanRequest, readQuestion } from '../model/read-question.ts';
 import { withCrossings } from '../model/scheduling/borders.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
-import { type Carried, exclusionNow, underRules } from './under-rules.ts';
+import type { Violation } from '../model/violation.ts';
+import { rebind } from '../planning/rebind.ts';
+import { forbiddenRemovals } from './removals.ts';
+import { type Carried, carriedBy, exclusionNow, underRules } from './under-rules.ts';
 
+/** What binds a plan that was written by hand, beside its moves. */
+export const CHECKED_FIELDS = ['options', 'assumptions', 'rules', 'reserve', 'room', 'holds'] as const;
+
+interface CheckRequest {
+  readonly snapshot: Snapshot;
+  readonly plan: PlanClaim;
+}
+
+/** A check has two halves, because the checker may run on a server. */
+export interface LaterCheck {
+  readonly request: CheckRequest;
+  /** Completes the checker's answer to `request`. */
+  verdict(answer: CheckAnswer): CheckAnswer;
+}
+
+/**
+ * Checks a plan's moves, spare nodes, places, holds and removals, within the options that it was made for. Its stated
+ * figures are not checked.
+ * @param plan a whole plan, or one written by hand, which may have only moves
+ * @param carried its rules, with any that the caller overrides
+ * @param byName whether a move means the named replica. Otherwise it stands for any of its workload on its node.
+ */
 export function laterCheck(
   current: Snapshot,
   plan: PlanClaim,
-  carried: Carried,
-): { snapshot: Snapshot; plan: PlanClaim } {
+  carried: Carried = carriedBy(plan),
+  byName = false,
+): LaterCheck {
+  const bound = byName ? [] : boundSlots(plan, current);
+  // A plan that matches no replica was applied already, or is for another cluster. The checker then rejects it.
+  const slots = (bound.length > 0 ? bound : plan.slots).map(({ moves }) => ({ moves }));
+  const request = requestFor(current, { ...plan, slots }, carried);
+  return {
+    request,
+    verdict(answer) {
+      const found = [
+        ...(isSavedPlan(plan) ? forbiddenRemovals(plan as Plan, current) : []),
+        ...(answer.valid ? lossesWithinHolds(request, plan) : []),
+      ];
+      if (found.length === 0) return answer;
+      const violations = [...found, ...answer.violations].slice(0, MAX_VIOLATIONS);
+      return { ...answer, valid: false, violations, total: answer.total + found.length };
+    },
+  };
+}
+
+/** `laterCheck` with the checker of this process. */
+export function stillHolds(snapshot: Snapshot, plan: Plan): CheckAnswer | InputErrors {
+  const { request, verdict } = laterCheck(snapshot, plan);
+  const read = validated(request, plan);
+  return 'errors' in read ? read : verdict(answerCheck(read.snapshot, read.options, request.plan));
+}
+
+/** The later snapshot under the plan's rules, and the plan's options for it. A run that has begun is judged on these. */
+export function laterRequest(snapshot: Snapshot, plan: Plan): PlanRequest | InputErrors {
+  return validated(requestFor(snapshot, plan, carriedBy(plan)), plan);
+}
+
+/** The plan's moves with the replicas that are there now. */
+export function boundSlots({ slots, options }: PlanClaim, snapshot: Snapshot): ReturnType<typeof rebind> {
+  return rebind(slots, withoutPlaceholders(snapshot, options?.ignorePriorityBelow));
+}
+
+function validated({ snapshot, plan }: CheckRequest, { clusterId }: Plan): PlanRequest | InputErrors {
+  if (clusterId && snapshot.clusterId && clusterId !== snapshot.clusterId) {
+    const message = `The plan is for the cluster ${clusterId}, but the snapshot is of ${snapshot.clusterId}.`;
+    return { errors: [{ pointer: '/snapshot/clusterId', code: 'format', message }], total: 1 };
+  }
+  return readQuestion({ snapshot, options: plan.options });
+}
+
+/** The request leaves the holds out, because the checker would also compare their figures. */
+function lossesWithinHolds({ snapshot, plan }: CheckRequest, whole: PlanClaim): Violation[] {
+  const workloads = bindingHolds(whole);
+  if (workloads.length === 0 || !plan.options) return [];
+  const options = resolveOptions(snapshot, plan.options);
+  return checkRule('reserve', snapshot, options, { ...plan, holds: { workloads, unprotected: [] } });
+}
+
+function requestFor(current: Snapshot, plan: PlanClaim, carried: Carried): CheckRequest {
   const { compliance: _, ...snapshot } = withCompliance(
     underRules(withCrossings(current, plan.slots), carried),
     carried.rules?.compliance ?? [],

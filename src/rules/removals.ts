@@ -1,5 +1,4 @@
 /** Compares the nodes that a plan removes with those that a later snapshot retains. */
-import { type CheckAnswer, MAX_VIOLATIONS } from '../model/check/answer.ts';
 import { goalOf } from '../model/options/goals.ts';
 import type { Plan } from '../model/plan.ts';
 import { occupiedNodes } from '../model/replicas/placement.ts';
@@ -23,18 +22,6 @@ export function forbiddenRemovals(plan: Plan, latest: Snapshot): Violation[] {
     const message = `the plan removes ${subject}, which must stay because ${why}`;
     return why ? { rule: 'excluded', slot, subject, excess: '1', message } : [];
   });
-}
-
-/** Adds them to the checker's verdict on the plan's moves. @param plan absent for bare moves, which remove nothing */
-export function withRemovalsChecked(
-  answer: CheckAnswer,
-  plan: Plan | undefined,
-  latest: Snapshot,
-): CheckAnswer {
-  const found = plan ? forbiddenRemovals(plan, latest) : [];
-  if (found.length === 0) return answer;
-  const violations = [...found, ...answer.violations].slice(0, MAX_VIOLATIONS);
-  return { ...answer, valid: false, violations, total: answer.total + found.length };
 }
 
 /** Those of the plan's nodes that are empty now, and may go. */
