@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
@@ -60,6 +61,11 @@ describe('the search among equal plans', () => {
     expect(plan.objective.moves).toBeGreaterThan(0);
     expect(plan.network?.meanRoundTripMicroseconds?.after).toBe(500);
     expect(draw).not.toHaveBeenCalled();
+  });
+
+  test('does not trade an idle spare node for an emptied one, which would change the saving', async () => {
+    const request = JSON.parse(readFileSync(new URL('idle-spare.json', import.meta.url), 'utf8'));
+    expect((await planOf(request.snapshot, request.options, engine)).bill?.saved).toBe('0.1728');
   });
 
   test('discards no round without a reserve', async () => {

@@ -1,6 +1,6 @@
 /** The best of the equal plans so far, and the slow tests that a changed schedule must pass to replace it. */
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { endStateOf } from '../end-state.ts';
+import { billOfEnd, endStateOf } from '../end-state.ts';
 import { rankOf, sparesSuffice } from '../objective.ts';
 import { fitsNodes } from '../room/fit-nodes.ts';
 import type { Task } from '../task.ts';
@@ -79,6 +79,9 @@ export class Incumbent {
 
   #endOf(schedule: Schedule): string {
     const end = endStateOf(this.problem, schedule);
-    return JSON.stringify([rankOf(this.problem, end), end.places.length]);
+    // An empty node counts in the bill before the plan only if it stays, so another spare can change the saving.
+    const { before, after } = billOfEnd({ ...this.problem, tariff: undefined }, end);
+    const charges = [before, after].flatMap(Object.values).join();
+    return JSON.stringify([rankOf(this.problem, end), end.places.length, charges]);
   }
 }
