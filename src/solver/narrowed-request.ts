@@ -2,12 +2,11 @@
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-import { catalogProblem } from './auto/selection/catalog.ts';
 import { isProved, levelsOf } from './levels.ts';
-import { withLimitRepair } from './limit-repair.ts';
 import { namedMoves, scheduleIn } from './named-moves.ts';
 import { scoreOf } from './objective.ts';
 import { billOf, moneyUnits, penaltiesIn, unmetIn } from './plan/money.ts';
+import { requestProblem } from './request-problem.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import { isFeasible } from './state/feasibility.ts';
 import type { Outcome } from './strategy.ts';
@@ -23,7 +22,7 @@ export function narrowedIfNeeded(canonical: Snapshot, given: Result): Result {
   const { problem: whole, outcome } = given;
   if (!whole.unopened || !whole.lesser || isFeasible(whole, outcome.schedule)) return given;
   const resolved = { ...whole.unopened.narrowed, workLimit: given.resolved.workLimit };
-  const listed = withLimitRepair(catalogProblem(canonical, resolved), resolved);
+  const listed = requestProblem(canonical, resolved);
   // With `unlisted`, no search of the remaining nodes counts as a proof.
   const problem = { ...listed, unlisted: listed.unlisted ?? new Int32Array(listed.nodes) };
   const schedule = scheduleIn(problem, namedMoves(whole, outcome.schedule)) ?? EMPTY_SCHEDULE;

@@ -17,8 +17,12 @@ const LARGE_GAP = 0.05;
 const ENDINGS: Partial<Record<string, (problem: Problem) => string>> = {
   heuristic: () => 'it empties one node after another, and never revises a move',
   search: () => 'its local search found no further gain',
-  ilp: ({ routing }) =>
-    routing ? 'its integer program leaves out local routing' : 'its integer program is too large to solve',
+  ilp: ({ routing, unopened }) => {
+    if (unopened) return 'its integer program also counts the domains of pools that a plan need not open';
+    return routing
+      ? 'its integer program leaves out local routing'
+      : 'its integer program is too large to solve';
+  },
   exact: (problem) =>
     supports(problem)
       ? 'it could not order the moves of a cheaper placement'

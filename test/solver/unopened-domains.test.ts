@@ -24,6 +24,12 @@ test.each([{ drain: { nodes: ['a-1'] } }, { repair: true }])('nor does it with %
   expect(Number(plan.objective.levels[1].gap)).toBeLessThan(0.5);
 });
 
+test('ilp is no worse than auto, and does not call its program too large', async () => {
+  const plan = await planOf(snapshot, { ...options, strategy: 'ilp' }, engine);
+  expect(plan.cost.after).toBe('2');
+  expect(JSON.stringify(plan.warnings)).not.toContain('too large');
+});
+
 test('a zone counts once the plan opens a node there', () => {
   const move = (replica: string, from: string, to: string) => ({
     moves: [{ workload: 'default/web', replica, from, to, mode: 'surge' as const }],

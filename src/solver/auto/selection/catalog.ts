@@ -18,7 +18,10 @@ const LISTED_ANYWAY = 1000;
 export function catalogProblem(snapshot: Snapshot, options: ResolvedOptions): Problem {
   const { openable } = options;
   if (!openable || options.strategy !== 'auto') return toProblem(snapshot, options);
-  const problem = listedProblem(snapshot, options, openable);
+  return withNewMarked(listedProblem(snapshot, options, openable), snapshot);
+}
+
+export function withNewMarked(problem: Problem, snapshot: Snapshot): Problem {
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
   return { ...problem, isNew: Uint8Array.from(problem.nodeNames, (name) => Number(!existing.has(name))) };
 }
