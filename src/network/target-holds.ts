@@ -69,7 +69,9 @@ function isWorse(settled: number, { delay, observed, most }: Evidence): boolean 
  * that delay for ever, so from the second run on, one more such gain must be enough.
  */
 function hasHelped(before: Attempt, { observed, delay, most }: Evidence): boolean {
-  const [gain, removed, left] = [before.observed - observed, before.delay - delay, observed - most];
+  const [seen, removed, left] = [before.observed - observed, before.delay - delay, observed - most];
+  // A miss's first reading includes requests from before the slowdown, so it understates what the first run gained.
+  const gain = before.runs === 0 ? Math.max(seen, removed) : seen;
   if (removed > 0 && gain * delay < left * removed) return false;
   return gain >= left || (removed > 0 && before.runs === 0);
 }

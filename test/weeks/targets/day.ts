@@ -81,7 +81,8 @@ class TargetWatch implements Extension {
       await this.#service.ask('PUT', '/approval-policy', { automatic: true });
       await this.#service.ask('PUT', '/targets', { targets, options: { strategy: 'hybrid' } });
     }
-    if (minute === slowFrom) applications.roundTrips = [bc + SLOWDOWN, ac + SLOWDOWN, ab];
+    if (slowFrom !== undefined && minute >= slowFrom)
+      applications.roundTrips = [bc + SLOWDOWN, ac + SLOWDOWN, ab];
     if (minute % WINDOW_MINUTES === 0) applications.drawNoise();
     this.#samples.push({
       minute,

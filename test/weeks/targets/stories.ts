@@ -1,5 +1,6 @@
 /** A target that a slow zone breaks, and one that no placement meets. `bench/targets.ts` plays them at full length. */
 import assert from 'node:assert/strict';
+import { random } from '../../generate/random.ts';
 import { policyBeside } from '../ordinary/values.ts';
 import type { TargetDay, TargetScenario } from './day.ts';
 
@@ -19,6 +20,16 @@ export function slowZone(seed: number, autoscaler: TargetScenario['autoscaler'])
   };
 }
 
+/** The chart's own policy, and a slowdown at any moment while the first consolidation's cooldown lasts. */
+export function slowZoneByDefault(seed: number): TargetScenario {
+  return {
+    ...slowZone(seed, 'none'),
+    isConstant: true,
+    slowFrom: random(seed).int(60, 200) / 4,
+    policy: { workLimit: WORK_LIMIT },
+  };
+}
+
 export function unreachable(seed: number, roundTrips: readonly number[]): TargetScenario {
   const autoscaler = 'cluster-autoscaler';
   return {
@@ -29,8 +40,8 @@ export function unreachable(seed: number, roundTrips: readonly number[]): Target
   };
 }
 
-function isMet({ minutesToMeet, started, ownOutages }: TargetDay): void {
-  assert.ok(minutesToMeet && minutesToMeet <= 30, `met after ${minutesToMeet} minutes`);
+function isMet({ minutesToMeet, started, ownOutages }: TargetDay, minutes = 30): void {
+  assert.ok(minutesToMeet && minutesToMeet <= minutes, `met after ${minutesToMeet} minutes`);
   assert.ok(started.some(({ isTriggered }) => isTriggered));
   assert.equal(ownOutages, 0);
 }
