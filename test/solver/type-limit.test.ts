@@ -1,7 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { plan, toSnapshot } from '../../client/library.ts';
+import { withDefaults } from '../../src/model/options/defaults.ts';
 import { DEFAULT_WORK_LIMIT, type Options } from '../../src/model/options.ts';
 import type { TypeLimit } from '../../src/model/problem/type-limit.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { withPermissions } from '../../src/planning/solve-request.ts';
 import { SMALL } from '../../src/solver/auto/tuning.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { decodeRun, encodeRun } from '../../src/solver/run-state.ts';
@@ -84,5 +88,24 @@ test('a search that is stored after every short step chooses the same types', as
   const whole = await runStrategy(problem, strategy, DEFAULT_WORK_LIMIT, engine);
   expect(problem.groups).toBeGreaterThan(SMALL);
   expect(run.typeSearch?.ranked).toHaveLength(1);
+  expect([run.best, run.work]).toEqual([whole.schedule, whole.work]);
+});
+
+test("the types of the free mix get a trial, which does not depend on the steps' size", async () => {
+  const dump = JSON.parse(readFileSync('examples/cluster/objects.json', 'utf8'));
+  const usual = { snapshot: toSnapshot(dump, { estimatePrices: true }).snapshot, options: {} };
+  const typed = withPermissions(usual, { catalog: true, typesPerGroup: 1 });
+  const [first, step] = [await plan(usual), await plan(typed)];
+  expect(730 * (Number(first.bill?.after) - Number(step.bill?.after))).toBeGreaterThanOrEqual(204);
+
+  const { problem, strategy } = await prepare(
+    typed.snapshot,
+    withDefaults(typed.snapshot, typed.options),
+    'test',
+  );
+  let run: Run | undefined;
+  while (!run?.done)
+    run = decodeRun(encodeRun(await nextStep(problem, strategy, DEFAULT_WORK_LIMIT, engine, run, 33_000)));
+  const whole = await runStrategy(problem, strategy, DEFAULT_WORK_LIMIT, engine);
   expect([run.best, run.work]).toEqual([whole.schedule, whole.work]);
 });
