@@ -120,10 +120,10 @@ function costOn(load: Load, { price, room, refused }: Candidate): number {
 
 /** The nodes of one type that pending pods fill; infinite if one pod does not fit. */
 export function nodesForPending(load: PendingLoad, { room, refused }: Candidate): number {
-  const fitting = Math.min(
-    ...room.map((size, r) => (load.largest[r] > 0 ? Math.floor(size / load.largest[r]) : Infinity)),
-  );
-  if (fitting === 0 || !refused.isDisjointFrom(load.selectors)) return Infinity;
+  let fitting = Infinity;
+  for (let r = 0; r < room.length; r++)
+    if (load.largest[r] > 0) fitting = Math.min(fitting, Math.floor(room[r] / load.largest[r]));
+  if (fitting === 0 || (refused.size > 0 && !refused.isDisjointFrom(load.selectors))) return Infinity;
   return load.isApart ? load.pods : Math.ceil(load.pods / fitting);
 }
 
@@ -149,9 +149,9 @@ export function typesForPending<T extends Candidate>(
     for (const some of [load, { ...load, pods: 1 }])
       picked.push(...cheapest((candidate) => nodesForPending(some, candidate) * candidate.price));
   }
-  return loads.length > 1
-    ? [...picked, ...cheapest((candidate) => costOn(merged(loads), candidate))]
-    : picked;
+  if (loads.length < 2) return picked;
+  const all = merged(loads);
+  return [...picked, ...cheapest((candidate) => costOn(all, candidate))];
 }
 
 function dominates(a: Candidate, b: Candidate): boolean {

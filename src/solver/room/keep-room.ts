@@ -33,9 +33,11 @@ export function waitingIn(problem: RoomProblem): Waiting {
   const bounds = new RoomBounds(problem);
   const { resources, resourceNames, capacity } = problem.room;
   const priceOn = (pod: PendingPods, node: number): number => {
-    const shares = resourceNames.map((_, k) => bounds.amountOf(pod, k) / capacity[node * resources + k] || 0);
-    const share = Math.max(0, ...shares);
-    return pod.allowed[node] && share <= 1 ? Math.floor(share * problem.bill[node]) : Infinity;
+    if (!pod.allowed[node]) return Infinity;
+    let share = 0;
+    for (let k = 0; k < resourceNames.length; k++)
+      share = Math.max(share, bounds.amountOf(pod, k) / capacity[node * resources + k] || 0);
+    return share <= 1 ? Math.floor(share * problem.bill[node]) : Infinity;
   };
   const priceOf = (pod: PendingPods): number => {
     const least = problem.bill.reduce((price, _, node) => Math.min(price, priceOn(pod, node)), Infinity);

@@ -1,5 +1,12 @@
 import { type Problem, released } from '../../model/problem.ts';
 
+/** Capacity less use. Every placement that is judged needs this, and a typed array's `map` is several times slower. */
+export function freeAmounts(capacity: Float64Array, use: Float64Array, least = -Infinity): Float64Array {
+  const free = new Float64Array(capacity.length);
+  for (let at = 0; at < free.length; at++) free[at] = Math.max(least, capacity[at] - use[at]);
+  return free;
+}
+
 /** Free capacity per slot, for the rules node-capacity and transient-capacity. */
 export class FreeCapacity {
   readonly #problem: Problem;
@@ -13,7 +20,7 @@ export class FreeCapacity {
 
   constructor(problem: Problem, use: Float64Array) {
     this.#problem = problem;
-    this.end = problem.capacity.map((amount, i) => amount - use[i]);
+    this.end = freeAmounts(problem.capacity, use);
   }
 
   /**
