@@ -70,7 +70,7 @@ export class Search {
   }
 
   /** The report, with the steps that begin in time. */
-  async report(first: Solved): Promise<Report> {
+  async report(first: Solved, complete = completeReport): Promise<Report> {
     const solve: Solve = async (request) => {
       // The work limit of a short comparison follows the first plan's work.
       const key = await sha256(
@@ -85,7 +85,7 @@ export class Search {
       return plan;
     };
     const steps: Step[] = [];
-    return completeReport(first, solve, (step) => steps.push(step)).catch((error) => {
+    return complete(first, solve, (step) => steps.push(step)).catch((error) => {
       if (error instanceof OutOfTime) return reportOn(first, steps);
       throw error;
     });

@@ -5,12 +5,14 @@ import type { Plan } from './plan.ts';
 import { movableCountsOf } from './replicas/placement.ts';
 import { type Snapshot, workloadKey } from './snapshot.ts';
 
-/** Whether a limit is missed that has a workload which is neither pinned nor excluded. */
-export function missesMovableLimit({ workloads }: Snapshot, { network, options }: Plan): boolean {
-  const late = new Set(network?.missed.flatMap((limit) => limit.workloads)).difference(
-    new Set(options.exclude.workloads),
-  );
-  return workloads.some((workload) => late.has(workloadKey(workload)) && movableCountsOf(workload).size > 0);
+/** Whether one of these workloads is neither pinned nor excluded. */
+export function mayMoveAny({ workloads }: Snapshot, { options }: Plan, keys: Iterable<string>): boolean {
+  const free = new Set(keys).difference(new Set(options.exclude.workloads));
+  return workloads.some((workload) => free.has(workloadKey(workload)) && movableCountsOf(workload).size > 0);
+}
+
+export function missesMovableLimit(snapshot: Snapshot, plan: Plan): boolean {
+  return mayMoveAny(snapshot, plan, plan.network?.missed.flatMap(({ workloads }) => workloads) ?? []);
 }
 
 /** The options that would add a repair to the plan's request. Undefined if it has one, or a goal that refuses it. */

@@ -10,6 +10,9 @@ export interface Connection {
   /** In the snapshot's measure, as limits are. */
   readonly latency: number;
   readonly roundTrip: number;
+  /** The keys of the caller and the callee. */
+  readonly workloads: readonly string[];
+  readonly hasStress: boolean;
 }
 
 /** The connections that calls use after a plan. */
@@ -21,10 +24,17 @@ export function* connectionsAfter(
   const { network, allCalls = [] } = indexed;
   const [, placed] = bothPlacements(indexed, replay(indexed, plan));
   const isOneWay = snapshot.latency?.measure === 'one-way';
-  for (const call of allCalls)
+  for (const call of allCalls) {
+    const workloads = [call.from, call.to].map((each) => indexed.workloads[each].key);
     for (const from of placed(call.from).keys())
       for (const to of reachedBy(network, call, from, placed(call.to)).keys()) {
         const latency = network.delay(from, to);
-        yield { latency, roundTrip: latency + (isOneWay ? network.delay(to, from) : 0) };
+        yield {
+          latency,
+          roundTrip: latency + (isOneWay ? network.delay(to, from) : 0),
+          workloads,
+          hasStress: call.stress > 0n,
+        };
       }
+  }
 }

@@ -22,7 +22,7 @@ import { billToday } from './bill-today.ts';
 import { overloadedNodes, stillBroken } from './broken-rules.ts';
 import type { CallOffer, Report } from './format.ts';
 import { settingNames } from './setting-names.ts';
-import { OPTIMIZING } from './steps.ts';
+import { atUsualEffort, OPTIMIZING } from './steps.ts';
 import { monthlyAmount, roughly, signedMoney } from './wording.ts';
 
 /** Unless it meets more limits, a faster plan must cut the mean round trip by this share. */
@@ -34,10 +34,10 @@ const LEAST_PERCENT = 2n;
 
 /** The plan with the suggested `communicationPrice`, if its calls are clearly better. */
 export async function fasterCalls(first: Solved, solve: Solve): Promise<CallOffer | undefined> {
-  const { snapshot, options } = first.request;
+  const { snapshot, options } = atUsualEffort(first.request);
   const communicationPrice = options.steps ? undefined : suggestedPrice(snapshot, first.plan);
   if (!communicationPrice) return undefined;
-  const plan = await solve({ snapshot, options: { ...options, communicationPrice, savingCurve: false } });
+  const plan = await solve({ snapshot, options: { ...options, communicationPrice } });
   if (!hasBetterCalls(plan, first.plan)) return undefined;
   const flags = ['--communication-price', communicationPrice];
   return { ...figuresOf(first, plan), flags, options: { communicationPrice } };
@@ -71,7 +71,7 @@ export async function higherFloor(
   kept: Report['keepLatency'],
   solve: Solve,
 ): Promise<CallOffer | undefined> {
-  const { snapshot, options } = first.request;
+  const { snapshot, options } = atUsualEffort(first.request);
   const resolved = first.plan.options;
   const floor = defaultLimit(kept ? { ...resolved, keepLatency: true } : resolved);
   if (floor === undefined || !first.plan.network || options.steps || !OPTIMIZING.includes(resolved.strategy))
@@ -84,8 +84,8 @@ export async function higherFloor(
     .reduce((most, { latency }) => Math.max(most, latency), 0);
   // A tenth more, rounded up to 0.1 ms.
   const raised = { keepLatency: true, latencyFloorMicroseconds: 100 * Math.ceil((11 * slowest) / 1000) };
-  if (raised.latencyFloorMicroseconds <= floor) return undefined;
-  const plan = await solve({ snapshot, options: { ...options, ...raised, savingCurve: false } });
+  if (slowest <= floor) return undefined;
+  const plan = await solve({ snapshot, options: { ...options, ...raised } });
   const figures = figuresOf(first, plan);
   if (lost - signedMoney(figures.monthlyCost) <= least || lacksMore(plan, first.plan)) return undefined;
   const switchOn = options.keepLatency === false ? ['--keep-latency'] : [];
@@ -95,12 +95,12 @@ export async function higherFloor(
 
 /** The plan with `repair`, where the report's own misses a limit or leaves a node overloaded. It may mend nothing. */
 export async function withRepair(first: Solved, solve: Solve): Promise<CallOffer | undefined> {
-  const { snapshot, options } = first.request;
+  const { snapshot, options } = atUsualEffort(first.request);
   const added = repairOptions(first.plan);
   if (!added || added.strategy || options.steps) return undefined;
   if (!missesMovableLimit(snapshot, first.plan) && overloadedNodes(stillBroken(snapshot, first.plan)) === 0)
     return undefined;
-  const repairing = derived(options, { ...added, savingCurve: false });
+  const repairing = derived(options, added);
   // The penalties of a repair may not fit the range of exact arithmetic.
   const errors = new ErrorList();
   moneyRange(snapshot, repairing, () => 0, errors);
@@ -125,10 +125,10 @@ export async function gradualMove(
   solve: Solve,
 ): Promise<CallOffer | undefined> {
   if (!mayGainGradually(first)) return undefined;
-  const { snapshot, options } = first.request;
+  const { snapshot, options } = atUsualEffort(first.request);
   const base = repaired && repaired.limitsMet < repaired.limits ? repaired : undefined;
   const added = { ...base?.options, latencyIn: 'end' as const };
-  const plan = await solve({ snapshot, options: derived(options, { ...added, savingCurve: false }) });
+  const plan = await solve({ snapshot, options: derived(options, added) });
   const figures = figuresOf(first, plan);
   const moreMet = figures.limitsMet - (base?.limitsMet ?? figures.limits - missedBy(first.plan));
   const isCheaper =

@@ -1,14 +1,18 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { plan as solve } from '../../../client/library.ts';
-import type { Options } from '../../../src/model/options.ts';
+import { DEFAULT_WORK_LIMIT, type Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { suggestedPrice } from '../../../src/model/suggested-price.ts';
+import { isAboutSlowCalls, suggestedPrice } from '../../../src/model/suggested-price.ts';
 import { createReport } from '../../../src/planning/report/report.ts';
 import { CHATTY, CROWDED, MISSED_PATH, NOISY, regions } from '../../generate/regions.ts';
 import { DUMP, NETWORK } from '../../generate/two-regions.ts';
 import { harness } from './harness.ts';
 
 const { file, restow, report } = harness();
+
+const APART: Snapshot = parse(readFileSync('examples/shop/chatty.yaml', 'utf8'));
 
 /** The report, its offer, and the report that the offer's flags give. */
 async function followed(name: 'fasterCalls' | 'higherFloor', ...args: string[]) {
@@ -76,6 +80,8 @@ test('no floor is offered that would let a call leave its region', async () => {
 test.each<[string, Snapshot, Options]>([
   ['without calls', { ...CROWDED, calls: [] }, { keepLatency: true }],
   ['without slower calls', CHATTY, {}],
+  ['with calls below its latency floor', APART, { latencyFloorMicroseconds: 30_000 }],
+  ['whose slow calls cannot move', APART, { exclude: { workloads: ['web', 'api'] } }],
   ['without stress', { ...MISSED_PATH, calls: [] }, {}],
   ['with named steps', MISSED_PATH, { steps: ['none'] }],
   ['with a strategy that ignores the price', MISSED_PATH, { strategy: 'heuristic' }],
@@ -85,7 +91,11 @@ test.each<[string, Snapshot, Options]>([
     asked.push(request.options);
     return solve(request.snapshot, request.options);
   });
-  expect(asked.filter((each) => each.communicationPrice || each.latencyFloorMicroseconds)).toEqual([]);
+  expect(
+    asked.filter(
+      (each) => each.communicationPrice || each.latencyFloorMicroseconds !== options.latencyFloorMicroseconds,
+    ),
+  ).toEqual([]);
 });
 
 test('the suggested price is valid beside prices with twelve decimals', async () => {
@@ -94,4 +104,47 @@ test('the suggested price is valid beside prices with twelve decimals', async ()
   const snapshot = { ...NOISY, nodes, latency: { pairs } };
   const communicationPrice = suggestedPrice(snapshot, await solve(snapshot, {}));
   expect((await solve(snapshot, { communicationPrice })).options.communicationPrice).toBe('0.0005');
+});
+
+test('calls that were slow before get an offer, and the plan names its price in a warning that is no risk', async () => {
+  const { first, offer, second } = await followed('fasterCalls', file(APART));
+  expect(offer).toMatchObject({ moves: 1, monthlyCost: '0', meanRoundTripMicroseconds: 0 });
+  expect(first.plan).toMatchObject({
+    slots: [],
+    warnings: [
+      { code: 'conversion', cause: 'slow-calls', message: expect.stringContaining(`${offer?.flags[1]}.`) },
+    ],
+  });
+  expect([first.risks, first.warnings, second.plan.warnings.filter(isAboutSlowCalls)]).toEqual([[], [], []]);
+});
+
+test.each([
+  [['web'], 1],
+  [['web', 'api'], 0],
+])('with %j pinned, a plan has %i warnings of slow calls', async (pinned, count) => {
+  const workloads = APART.workloads.map((each) => ({ ...each, movable: !pinned.includes(each.name) }));
+  expect((await solve({ ...APART, workloads })).warnings.filter(isAboutSlowCalls)).toHaveLength(count);
+});
+
+test.each([APART, MISSED_PATH, NOISY])(
+  'the offers of report %# do not inherit a long search',
+  async (snapshot) => {
+    const limits: number[] = [];
+    await createReport({ snapshot, options: { workLimit: 100_000_000 } }, (request) => {
+      limits.push(request.options.workLimit ?? 0);
+      return solve(request.snapshot, request.options);
+    });
+    expect([limits[0], Math.max(...limits.slice(1))]).toEqual([100_000_000, DEFAULT_WORK_LIMIT]);
+  },
+);
+
+test('a saved plan keeps its remedies, and says how to get the steps that it skips', async () => {
+  const screen = async (input: Snapshot, ...flags: string[]) =>
+    (await restow('plan', file(input), '--out', file('', 'plan.json'), ...flags)).text;
+  const hint = 'plan without --out';
+  const saved = await screen(MISSED_PATH);
+  for (const part of [hint, '--communication-price', '--repair']) expect(saved).toContain(part);
+  expect(await screen(NOISY)).toContain('--latency-floor 2200');
+  expect(await screen(APART)).not.toContain(hint);
+  expect(await screen(MISSED_PATH, '--steps', 'restarts')).not.toContain(hint);
 });

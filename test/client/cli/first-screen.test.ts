@@ -166,7 +166,7 @@ test('the summary shows a resource other than CPU and memory', async () => {
 test.each(['summary', 'wide'])('a chosen step that saves nothing is named in the %s', async (format) => {
   const argv = ['plan', file(list(big, small, web)), ...(format === 'wide' ? ['-o', format] : [])];
   expect((await restow(...argv, '--steps', 'restarts,replicated-restarts')).text).toContain(
-    'No further saving found: Restart replicated workloads; Allow restarts',
+    'These steps found no further saving: Restart replicated workloads; Allow restarts',
   );
   expect((await restow(...argv, '--steps', 'right-size')).text).toMatch(/Right-size requests.*Supply 7 days/);
 });
