@@ -5,6 +5,7 @@ export const REMEDIES = {
   ReportMode: 'set mode: automatic to apply plans',
   Running: undefined,
   AwaitingApproval: 'approve the plan in the service',
+  Rejected: 'request a plan in the service yourself',
   OtherRun: 'end that run with kubectl restow resume, rollback or abort',
   Stopped: 'kubectl annotate namespace restow-system restow.dev/paused-',
   UnreadyNodes: 'repair or delete these nodes, or raise policy.maxUnreadyNodes',

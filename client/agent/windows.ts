@@ -1,6 +1,8 @@
 /** How maintenance windows bind the agent's runs that break limits while they are under way. */
 
+import type { Plan } from '../../src/model/plan.ts';
 import { ownerKey } from '../../src/model/replicas/owners.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
 import { durationText } from '../between/duration-text.ts';
 import { sleepInRun } from '../between/run-gates.ts';
 import type { Window } from '../between/window.ts';
@@ -8,8 +10,10 @@ import { nextClosing, nextOpening, parseWindow } from '../between/window.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { RunContext } from '../execute/context.ts';
 import type { RunSpec } from '../execute/journal/records.ts';
+import { approve } from '../execute/plan/approval.ts';
 import { brokenLimitsNow } from '../execute/plan/broken-limits.ts';
 import { concernedBy, timeToRejoin } from '../execute/plan/limit-moves.ts';
+import { runSpecOf } from '../execute/plan/run-spec.ts';
 import type { AgentConfig } from './config.ts';
 import type { Reason } from './reasons.ts';
 
@@ -59,7 +63,20 @@ export async function shortWindow(
   return { code: 'Window', detail: `${need}, and no maintenance window is that long` };
 }
 
-/** Lets an approved plan wait for a window that is long enough. @returns why none will come */
+/** The same for a plan that has no run yet. */
+export function shortWindowFor(
+  kube: Kube,
+  plan: Plan,
+  snapshot: Snapshot,
+  config: AgentConfig,
+  slots: Parameters<typeof runSpecOf>[0]['slots'] = plan.slots,
+): Promise<Reason | undefined> {
+  const { prices, terms, policy } = config;
+  const approval = { ...approve(plan, snapshot), batchSize: policy.movesPerSlot };
+  return shortWindow(kube, { ...runSpecOf({ ...plan, slots }, snapshot, prices), terms, approval }, config);
+}
+
+/** Lets a plan that was claimed at once, from an earlier server, wait for a window that is long enough. @returns why none will come */
 export async function awaitLongWindow(context: RunContext, config: AgentConfig): Promise<Reason | undefined> {
   const { kube, journal, say } = context;
   await journal.loadFacts();

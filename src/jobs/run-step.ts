@@ -1,3 +1,4 @@
+import { lateApproval } from '../approval/stored.ts';
 import type { PlanRequest } from '../model/read-question.ts';
 import type { StepMessage } from '../store/due-jobs.ts';
 import { isTransientFault } from '../store/fault.ts';
@@ -30,6 +31,7 @@ export async function runStep(runner: Runner, message: StepMessage): Promise<Ste
       const isFirst = search === undefined;
       const { done, others } = await nextStep(runner, store, job, request, search);
       const goesOn = isFirst && done.search !== undefined;
+      if (done.search === undefined) done.late = await lateApproval(store, job, done.plan, runner.now());
       const now = runner.now();
       claimedAt.push(now);
       const saved: StoredJob | undefined = await saveStep(store, job, done, now, goesOn, others);

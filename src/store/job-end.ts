@@ -1,5 +1,5 @@
 import { and, eq, isNotNull, type SQL, sql } from 'drizzle-orm';
-import { approveByPolicy } from './approval-policy.ts';
+import { approveByPolicy, type LateApproval } from './approval-policy.ts';
 import { jsonPair, jsonText } from './dialect.ts';
 import { deliver } from './events.ts';
 import { matching } from './rows.ts';
@@ -12,7 +12,12 @@ import type { Statement, TenantStore } from './tenant-store.ts';
  * Statements that notify subscribers of a job's end and give its deployment the plan. Put them last in the batch
  * that ends the job. They do nothing before the end, or a second time.
  */
-export function afterEnd({ db, tenant }: TenantStore, job: string, now: number): Statement[] {
+export function afterEnd(
+  { db, tenant }: TenantStore,
+  job: string,
+  now: number,
+  late?: LateApproval,
+): Statement[] {
   const store = { db, tenant };
   const hasEnded = matching(jobs, { tenant, id: job }, isNotNull(jobs.endedAt));
   const best = jsonText(jobs.progress, '.best');
@@ -96,7 +101,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
     tellOfPlan,
     deliver(store, eq(events.id, eventOf(sql`(${planned})`)), now),
     copyPlan,
-    ...approveByPolicy(store, and(hasEnded, isPlanning), now),
+    ...approveByPolicy(store, and(hasEnded, isPlanning), now, late),
     propose,
   ];
 }

@@ -17,6 +17,10 @@ const PlanEventData = z
     deployment,
     plan: id,
     planUrl: z.string().optional().describe('With `plan.ready`: the path of the plan.'),
+    pageUrl: z
+      .string()
+      .optional()
+      .describe('With `plan.ready`: the path of the page on which a person decides.'),
     reportUrl: z.string().optional().describe('With `plan.ready`: the path of its report.'),
     scoresUrl: z.string().optional().describe('With `plan.ready`: the path of its placement scores.'),
   })

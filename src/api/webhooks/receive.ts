@@ -31,6 +31,7 @@ const Receipt = z
       .string()
       .optional()
       .describe('Path of the plan that answers the alert. Reading it needs an API key.'),
+    pageUrl: z.string().optional().describe('Path of the page on which a person decides.'),
     reportUrl: z.string().optional().describe('Path of its report.'),
     scoresUrl: z.string().optional().describe('Path of its placement scores.'),
   })

@@ -1,0 +1,40 @@
+/** How much of a plan was applied by a run that failed. It is read from snapshots, so it serves every executor. */
+import { z } from '@hono/zod-openapi';
+import { coverageOf } from '../../approval/coverage.ts';
+import { occupiedNodes } from '../../model/replicas/placement.ts';
+import { remainingSlots } from '../../planning/remaining-moves.ts';
+import type { Solved } from '../../planning/solve-request.ts';
+import { movesOf } from '../../rules/slot-check.ts';
+import type { StoredDeploymentPlan } from '../../store/deployment-plans.ts';
+import { type KnownDeployment, latestSnapshot, snapshotAfter } from '../../store/deployments.ts';
+import type { TenantStore } from '../../store/tenant-store.ts';
+
+/** A later snapshot says more about the cluster's own changes than about the run. */
+const WITHIN_MS = 3_600_000;
+
+export const RunOutcome = z
+  .strictObject({
+    emptied: z.array(z.string()).describe('Those of the nodes to empty that were empty or gone.'),
+    moves: z.int().describe('The planned moves that were made.'),
+  })
+  .meta({
+    id: 'RunOutcome',
+    description:
+      'The first snapshot after a failed run, compared with the plan. Absent if none came within an hour.',
+  });
+
+export async function outcomeOf(
+  store: TenantStore,
+  { deployment, plan: { state, claim, changedAt } }: KnownDeployment & { plan: StoredDeploymentPlan },
+  { request, plan }: Solved,
+): Promise<z.infer<typeof RunOutcome> | undefined> {
+  if (state !== 'failed' || claim === null) return undefined;
+  const snapshot = await snapshotAfter(store, deployment.id, changedAt);
+  if (!snapshot || snapshot.createdAt > changedAt + WITHIN_MS) return undefined;
+  const after = await latestSnapshot(store, { deployment, snapshot });
+  const inUse = occupiedNodes(after);
+  return {
+    emptied: coverageOf(plan, request.snapshot).nodesToEmpty.filter((node) => !inUse.has(node)),
+    moves: movesOf(plan.slots).length - movesOf(remainingSlots(plan.slots, request.snapshot, after)).length,
+  };
+}

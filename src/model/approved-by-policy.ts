@@ -1,0 +1,18 @@
+/** The `reason` of a plan that a policy has approved. It is stored, and agents read it. */
+export const APPROVED_BY_POLICY = 'Approved by policy.';
+
+interface Approved {
+  readonly reason?: string | null | undefined;
+}
+
+export function isByPolicy({ reason }: Approved): boolean {
+  return reason === APPROVED_BY_POLICY;
+}
+
+/** How many of the newest approved plans `byPrecedence` chooses from. */
+export const MAX_APPROVED = 20;
+
+/** The order in which an agent takes approved plans. A claim ends all other approvals, so a person's come first. */
+export function byPrecedence<Each extends Approved>(newestFirst: readonly Each[]): Each[] {
+  return newestFirst.toSorted((a, b) => Number(isByPolicy(a)) - Number(isByPolicy(b)));
+}
