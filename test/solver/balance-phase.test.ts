@@ -64,7 +64,7 @@ describe('the search among equal plans', () => {
   });
 
   test('does not trade an idle spare node for an emptied one, which would change the saving', async () => {
-    const request = JSON.parse(readFileSync(new URL('idle-spare.json', import.meta.url), 'utf8'));
+    const request = JSON.parse(readFileSync('test/solver/idle-spare.json', 'utf8'));
     expect((await planOf(request.snapshot, request.options, engine)).bill?.saved).toBe('0.1728');
   });
 
