@@ -1,6 +1,8 @@
+import type { Options } from '../model/options.ts';
 import type { PlanRequest } from '../model/read-question.ts';
-import { type NewJob, newJob } from '../store/jobs.ts';
+import { jobText, type NewJob, newJob } from '../store/jobs.ts';
 import type { Statement, TenantStore } from '../store/tenant-store.ts';
+import { insertText, readTexts } from '../store/texts.ts';
 import type { Progress } from './progress.ts';
 
 /**
@@ -10,10 +12,32 @@ import type { Progress } from './progress.ts';
  */
 export function createJob(
   store: TenantStore,
-  request: PlanRequest,
+  { stated, ...request }: JobRequest,
   job: Omit<NewJob, 'input' | 'progress'>,
 ): [Statement, ...Statement[]] {
   const progress: Progress = { state: 'queued', work: 0 };
   const input = job.snapshotDigest === undefined ? request : { options: request.options };
-  return newJob(store, { ...job, input: JSON.stringify(input), progress: JSON.stringify(progress) });
+  const text = stated && JSON.stringify(stated);
+  const hasDefaults = text && text !== JSON.stringify(request.options);
+  return [
+    ...newJob(store, { ...job, input: JSON.stringify(input), progress: JSON.stringify(progress) }),
+    ...(hasDefaults ? insertText(store, { job: job.id, kind: 'stated' }, text) : []),
+  ];
+}
+
+export interface JobRequest extends PlanRequest {
+  /** The options before the snapshot's defaults were added. */
+  readonly stated?: Options;
+}
+
+/**
+ * The request to derive others from. Defaults depend on the goal, so they must not count as the caller's choices. A job
+ * from before version 0.8 has only its complete options.
+ */
+export async function statedRequest(store: TenantStore, job: string): Promise<PlanRequest | null> {
+  const [input, [stated]] = await Promise.all([
+    jobText(store, job, 'input'),
+    readTexts(store, { job, kind: 'stated' }),
+  ]);
+  return input === null ? null : { ...JSON.parse(input), ...(stated && { options: JSON.parse(stated) }) };
 }

@@ -1,6 +1,6 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { createJob } from '../../jobs/create-job.ts';
+import { createJob, type JobRequest, statedRequest } from '../../jobs/create-job.ts';
 import { endFromCache } from '../../jobs/next-step.ts';
 import { sha256 } from '../../model/canonical.ts';
 import type { InputErrors } from '../../model/input-error.ts';
@@ -9,7 +9,7 @@ import { Options } from '../../model/options.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { keepingExclusions } from '../../planning/settings/combine.ts';
 import { parseDays } from '../../planning/settings/text.ts';
-import { jobText, type NewJob } from '../../store/jobs.ts';
+import type { NewJob } from '../../store/jobs.ts';
 import type { Statement } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { readInput, readOptionalBody } from '../http/body.ts';
@@ -83,11 +83,11 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
       responses: accepted,
     },
     async (context) => {
-      const { request, own } = await reader.read(context, service);
+      const { request, stated, own } = await reader.read(context, service);
       const { name, labels, timeLimit, scores } = own;
       const timeLimitMs = timeLimit === undefined ? undefined : Math.ceil(parseDays(timeLimit) ?? 0);
       const job = { name, labels: labels && JSON.stringify(labels), timeLimitMs };
-      return answerNew(context, service, request, job, scores);
+      return answerNew(context, service, { ...request, stated }, job, scores);
     },
   );
 
@@ -115,7 +115,8 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
     },
     async (context) => {
       const { id, deployment, name, labels } = await findJob(context);
-      const old: PlanRequest = JSON.parse((await jobText(storeOf(context), id, 'input')) ?? '{}');
+      const old = await statedRequest(storeOf(context), id);
+      if (!old) throw notFound(context);
       const request = readInput(await readOptionalBody(context.req.raw), (body) => readRetry(body, old));
       return answerNew(context, service, request, {
         retryOf: id,
@@ -131,7 +132,7 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
 async function answerNew(
   context: Context<AppEnv>,
   service: Service,
-  request: PlanRequest,
+  request: JobRequest,
   more: Pick<NewJob, 'deployment' | 'retryOf' | 'name' | 'labels' | 'timeLimitMs'>,
   hasScores = false,
 ): Promise<Response> {
@@ -176,14 +177,11 @@ export async function wakeJobs(context: Context<AppEnv>, { wakeJobs, log }: Serv
 
 export const readChanges = fieldsOf(OptionChanges);
 
-function readRetry(body: unknown, { snapshot, options }: PlanRequest): PlanRequest | InputErrors {
+function readRetry(body: unknown, { snapshot, options }: PlanRequest): JobRequest | InputErrors {
   const changes = readChanges(body);
   if ('errors' in changes) return changes;
   const standing = inherited(options, changes.options ?? {});
-  return readQuestion(
-    withLeftOut(
-      { snapshot, options: { ...standing.kept, ...keepingExclusions(options, changes.options ?? {}) } },
-      standing,
-    ),
-  );
+  const stated = { ...standing.kept, ...keepingExclusions(options, changes.options ?? {}) };
+  const request = readQuestion(withLeftOut({ snapshot, options: stated }, standing));
+  return 'errors' in request ? request : { ...request, stated };
 }

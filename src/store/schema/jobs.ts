@@ -67,7 +67,7 @@ export const jobTexts = sqliteTable(
   {
     tenant: text().notNull(),
     job: text().notNull(),
-    kind: text({ enum: ['input', 'plan', 'checkpoint', 'report'] }).notNull(),
+    kind: text({ enum: ['input', 'stated', 'plan', 'checkpoint', 'report'] }).notNull(),
     position: integer().notNull(),
     json: text().notNull(),
     plainLength: plainLength(),
