@@ -4,7 +4,7 @@ import { memoized } from '../../values/memoized.ts';
 import { choosesNode } from '../node-affinity.ts';
 import type { AfterPlan, Exposure } from './after-plan.ts';
 import type { Locations } from './areas.ts';
-import type { Rollout } from './releases.ts';
+import type { Releases, Rollout } from './releases.ts';
 import type { Hold, Holds } from './stated.ts';
 
 /** @param free the exposure without holds */
@@ -57,16 +57,16 @@ function holdsWith(
   const rolloutsOf = (held: ReadonlySet<number>): Rollout[] =>
     rolling.map((w) => drift.rolloutOf(w, held.has(w) ? locationsOf(w) : undefined));
   const trial = (held: ReadonlySet<number>) => {
-    const crowded = room.crowdedOut(rolloutsOf(held));
+    const releases = room.simulate(rolloutsOf(held));
     const roomOf = (w: number): Hold['room'] =>
-      roomNow(w) === 'lasting' && crowded.has(w) && room.surges(w) ? 'tight' : roomNow(w);
+      roomNow(w) === 'lasting' && releases.crowdedOut.has(w) && room.surges(w) ? 'tight' : roomNow(w);
     const firm = new Set(limited.values().filter((w) => ['lasting', 'autoscaled'].includes(roomOf(w))));
-    return { held, roomOf, firm };
+    return { held, roomOf, firm, releases };
   };
   // Other workloads are held too if they would otherwise drift in and take the room that limits need.
   const few = trial(needed);
   const all = few.firm.size < limited.size && needed.size < loose.size ? trial(loose) : few;
-  const { held, roomOf, firm } = all.firm.size > few.firm.size ? all : few;
+  const { held, roomOf, firm, releases } = all.firm.size > few.firm.size ? all : few;
   // Pods with a preferred hold compete for the same room, and the scheduler may take them first.
   const crowded = after.stranded((w) => (held.has(w) ? locationsOf(w) : undefined));
   const required = failingOver(after, firm.difference(crowded), locationsOf);
@@ -76,7 +76,7 @@ function holdsWith(
     room: firm.has(w) && !required.has(w) ? 'tight' : roomOf(w),
   });
   const reserved = [...required].filter((w) => roomOf(w) === 'lasting').map(locationsOf);
-  const keptOut = intruders(after, loose.difference(held), reserved, () => rolloutsOf(held));
+  const keptOut = intruders(after, loose.difference(held), reserved, releases);
   return new Map(holdable.filter((w) => held.has(w) || keptOut.has(w)).map((w) => [w, holdOf(w)]));
 }
 
@@ -85,11 +85,11 @@ function intruders(
   { coversNodeLoss, drift, room }: AfterPlan,
   unheld: ReadonlySet<number>,
   areas: readonly Locations[],
-  rollouts: () => Rollout[],
+  releases: Releases,
 ): Set<number> {
   if (!coversNodeLoss || unheld.size === 0 || areas.length === 0) return new Set();
   const distinct = new Map(areas.map((area) => [[...area].sort((a, b) => a - b).join(), area]));
-  const eroded = room().eroded([...distinct.values()], rollouts());
+  const eroded = room().eroded([...distinct.values()], releases);
   const mayEnter = (w: number): boolean =>
     eroded.some((area) => !area.isSupersetOf(drift.planned(w)) && !area.isDisjointFrom(drift.unheld(w)));
   return new Set(unheld.values().filter(mayEnter));

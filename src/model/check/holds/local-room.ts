@@ -107,17 +107,15 @@ export class LocalRoom {
     return (this.#targets.get(location) ?? []).filter((node) => this.#suits(workload, node));
   }
 
-  /** The workloads that lose their room in simulated releases. */
-  crowdedOut(rollouts: readonly Rollout[]): Set<number> {
-    return new Releases(this.#indexed, this.#scheduler, rollouts).crowdedOut();
+  simulate(rollouts: readonly Rollout[]): Releases {
+    return new Releases(this.#indexed, this.#scheduler, rollouts);
   }
 
-  /** The areas that lose their room for a lost node in simulated releases. */
-  eroded(areas: readonly Locations[], rollouts: readonly Rollout[]): Locations[] {
-    const isEroded = new Releases(this.#indexed, this.#scheduler, rollouts).erodes(
-      areas.map((area) => [...area].flatMap((location) => this.#targets.get(location) ?? [])),
+  /** The areas that lose their room for a lost node in the releases. */
+  eroded(areas: readonly Locations[], releases: Releases): Locations[] {
+    return areas.filter((area) =>
+      releases.erodes([...area].flatMap((location) => this.#targets.get(location) ?? [])),
     );
-    return areas.filter((_, i) => isEroded[i]);
   }
 
   /** Where the workload's replicas end. */

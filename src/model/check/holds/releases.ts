@@ -33,7 +33,10 @@ export class Releases {
   /** The resources that kube-scheduler scores by default. */
   readonly #scored: number[];
   readonly #rollouts: Simulated[];
+  readonly #freeAtStart: number[];
   #tests = 0;
+  /** The workloads for whose pod none of their `nodes` has room after some rollout. */
+  readonly crowdedOut: ReadonlySet<number>;
 
   constructor(
     { resources, allocatable, workloads }: IndexedSnapshot,
@@ -52,10 +55,11 @@ export class Releases {
       requests: workloads[rollout.workload].requests.map(({ resource, units }) => [resource, Number(units)]),
       hosts: start.placed[rollout.workload].flatMap(({ node, count }) => new Array<number>(count).fill(node)),
     }));
+    this.#freeAtStart = this.#free.slice();
+    this.crowdedOut = this.#simulate();
   }
 
-  /** The workloads for whose pod none of their `nodes` has room after some rollout. */
-  crowdedOut(): Set<number> {
+  #simulate(): Set<number> {
     const rollouts = this.#rollouts;
     const crowded = new Set<number>();
     // Each workload remembers one node with room, and looks again only when a pod arrives there.
@@ -82,17 +86,15 @@ export class Releases {
     return crowded;
   }
 
-  /** For each set of nodes, whether the releases bring in load and leave less room than its largest node has. */
-  erodes(areas: readonly (readonly number[])[]): boolean[] {
-    const before = this.#free.slice();
-    this.crowdedOut();
-    return areas.map((nodes) =>
-      this.#scored.some((k) => {
-        const cells = nodes.map((node) => node * this.#resources + k);
-        const [was, left] = [before, this.#free].map((free) => cells.reduce((sum, at) => sum + free[at], 0));
-        return left < was && cells.some((at) => left < this.#allocatable[at]);
-      }),
-    );
+  /** Whether the releases bring load to these nodes, and leave less room than the largest of them has. */
+  erodes(nodes: readonly number[]): boolean {
+    return this.#scored.some((k) => {
+      const cells = nodes.map((node) => node * this.#resources + k);
+      const [was, left] = [this.#freeAtStart, this.#free].map((free) =>
+        cells.reduce((sum, at) => sum + free[at], 0),
+      );
+      return left < was && cells.some((at) => left < this.#allocatable[at]);
+    });
   }
 
   #rollOut(rollout: Simulated): void {
