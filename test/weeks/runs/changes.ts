@@ -1,14 +1,11 @@
 /** What other people and controllers do to a cluster while a plan waits or runs. */
-import { nameOf } from '../cluster.ts';
+import { isUp, MINUTE, nameOf } from '../cluster.ts';
 import { type App, app } from '../ordinary/apps.ts';
 import type { Scene } from '../rules/scene.ts';
-import { type Drawn, MILLICORES } from './draw.ts';
+import { type Change, MILLICORES } from './draw.ts';
+import { requestedOn } from './state.ts';
 
-export function requestedOn({ site }: Scene, node: string): number {
-  return site.appsOn(node).reduce((sum, name) => sum + (site.cluster.apps.get(name)?.cpu ?? 0), 0);
-}
-
-export function fill(scene: Scene, node: string): void {
+function fill(scene: Scene, node: string): void {
   const { site } = scene;
   const cpu = MILLICORES - 200 - requestedOn(scene, node);
   if (cpu <= 0 || site.cluster.apps.has('fill') || !site.cluster.machines.has(node)) return;
@@ -18,13 +15,27 @@ export function fill(scene: Scene, node: string): void {
     site.store.put({ ...pod, spec: { ...pod.spec, nodeName: node }, status: { phase: 'Pending' } });
 }
 
+/** Makes a pod unready for a minute. */
+function flap({ site }: Scene, name: string): void {
+  const uid = site.podsOf(name).find(isUp)?.metadata?.uid;
+  const report = (status: string): void => {
+    for (const pod of site.podsOf(name).filter(({ metadata }) => metadata?.uid === uid))
+      site.store.put({ ...pod, status: { ...pod.status, conditions: [{ type: 'Ready', status }] } });
+  };
+  report('False');
+  site.cluster.after(MINUTE, () => report('True'));
+}
+
 /** @param target a node that the plan moves a pod to */
-export function disturb(scene: Scene, { change, victim, other }: Drawn, target: string): void {
+export function makeChange(
+  scene: Scene,
+  { change, app: victim, node: other }: { change: Change; app: string; node: string },
+  target: string,
+): void {
   const { site } = scene;
   const { cluster, store } = site;
   const subject = cluster.apps.get(victim) as App;
-  const changes: Record<Drawn['change'], () => unknown> = {
-    none: () => undefined,
+  const changes: Record<Change, () => unknown> = {
     'scale-up': () => (subject.replicas += 1),
     'scale-down': () => (subject.replicas = Math.max(1, subject.replicas - 1)),
     rollout: () => subject.revision++,
@@ -33,13 +44,13 @@ export function disturb(scene: Scene, { change, victim, other }: Drawn, target: 
     fill: () => fill(scene, target),
     restart: () => store.remove(site.podsOf(victim)[0]),
     'new-node': () => scene.addNode('z', [2, 0]),
-    cordon: () => cluster.machines.has(target) && site.cordon(target),
-    'bad-image': () => (subject.isBroken = true),
+    cordon: () => site.nodes().includes(target) && site.cordon(target),
+    flap: () => flap(scene, victim),
     'lost-node': () => {
       for (const pod of cluster.pods.filter(({ spec }) => spec?.nodeName === other)) store.remove(pod);
       for (const node of cluster.nodes.filter((each) => nameOf(each) === other)) store.remove(node);
     },
   };
-  site.lines.push(`Change: ${change}`);
   changes[change]();
+  cluster.reconcile();
 }

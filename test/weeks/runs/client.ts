@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Command } from '../../../client/commands/command.ts';
 import { Failure } from '../../../client/terminal/failure.ts';
-import { clock } from '../agent.ts';
 import type { Site } from '../marks/site.ts';
 
 /** A command that runs while a test changes the cluster. */
@@ -42,8 +41,6 @@ export class Client {
   async kill(): Promise<void> {
     // A timer that has just fired would set the next one.
     await this.#site.wait(1, () => true);
-    clock.dropTimers();
-    this.#site.store.dropWatches();
-    process.removeAllListeners('SIGINT').removeAllListeners('SIGTERM');
+    this.#site.agent.kill();
   }
 }

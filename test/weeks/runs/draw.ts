@@ -1,83 +1,121 @@
-/** Draws a whole run: a cluster, a goal, settings, a change of the cluster and an interruption. */
+/** Draws a whole run. Its features are independent of each other, and the result is plain JSON. */
 import { type Random, random } from '../../generate/random.ts';
 import type { App } from '../ordinary/apps.ts';
 import { type Apps, DATABASE, type Nodes, PINNED } from '../rules/scene.ts';
+import { CALLS } from './network.ts';
 
 export const MILLICORES = 8000;
 export const SERVICES = ['web', 'api', 'cart', 'pay', 'feed'];
-const GOALS = [
-  'save',
-  'save',
-  'save',
-  'agent',
-  'evacuate',
-  'drain',
-  'evict-rest',
-  'evict-rest',
-  'rebalance',
-  'make-room',
-  'hybrid',
-  'hybrid',
-] as const;
+export const STORE = { kind: 'StatefulSet' } as const;
+const STORES = ['db', 'queue'];
 const CHANGES = [
-  'none',
-  'none',
-  'none',
-  'scale-up',
   'scale-up',
   'scale-down',
   'rollout',
   'new-app',
-  'fill',
   'fill',
   'restart',
   'job',
   'new-node',
   'cordon',
   'lost-node',
-  'bad-image',
+  'flap',
 ] as const;
+const FAILURES = [
+  'ImagePullBackOff',
+  'ContainerCreating',
+  'CrashLoopBackOff',
+  'unready',
+  'rejected',
+] as const;
+
+export type Change = (typeof CHANGES)[number];
+export type StartFailure = (typeof FAILURES)[number];
+export type Blip = 'webhook' | 'api' | 'lost-answer';
+export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'kill';
+
+/** A step of the person, the moment at which a limit first breaks, or the run's nth new pod, restart or write. */
+export type Moment = 'plan' | 'start' | 'stopped' | 'split' | `${'pod' | 'restart' | 'write'} ${number}`;
+
+export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
+  | {
+      readonly do: 'fail';
+      readonly how: StartFailure;
+      /** A workload, a node, `all`, `target`, or `elsewhere` than on the workload's first nodes. */
+      readonly where: string;
+      readonly sparesOwners?: boolean;
+      readonly forS?: number | undefined;
+    }
+  | { readonly do: 'pause' | 'health' | 'switch'; readonly forS?: number | undefined }
+  | { readonly do: 'signal'; readonly name: Signal }
+  | { readonly do: 'blip'; readonly of: Blip; readonly forS: number }
+  | { readonly do: 'change'; readonly change: Change; readonly app: string; readonly node: string }
+  | {
+      readonly do: 'outage';
+      readonly of: 'node' | 'zone' | 'notice';
+      readonly where: 'source' | 'target' | 'any';
+      readonly choice: number;
+      readonly staleS: number;
+      readonly forS?: number | undefined;
+    }
+  | { readonly do: 'slow'; readonly startS: number }
+);
 
 interface Settings {
   readonly keepLatency?: boolean;
+  readonly latencyIn?: 'end';
   readonly headroom?: object;
   readonly excludeWorkloads?: string[];
   readonly excludeNodes?: string[];
   readonly maxMoves?: number;
   readonly restarts?: string;
+  readonly allowRecreate?: boolean;
   readonly reserve?: string;
   readonly replicasPerSlot?: number;
+  readonly nodesPerSlot?: number | string;
 }
 
-export interface Drawn {
+export interface Traits {
+  /** Without it, each pod draws its own time. */
+  readonly startS?: number | undefined;
+  /** The time that its startup probe allows. */
+  readonly probeMin?: number | undefined;
+  /** Whether a new pod spends its start between two init containers. */
+  readonly hasInit?: boolean;
+  readonly hasService?: boolean;
+}
+
+interface Layout {
   readonly nodes: Nodes;
   readonly apps: Apps;
-  readonly goal: (typeof GOALS)[number];
-  /** The node to drain, and another. */
-  readonly node: string;
-  readonly other: string;
-  readonly settings: Settings;
-  /** Whether web must reach api within its zone. */
-  readonly hasLimit: boolean;
-  /** Whether Karpenter owns the nodes, so that a run can delete them. */
-  readonly removes: boolean;
-  readonly change: (typeof CHANGES)[number];
-  readonly victim: string;
-  readonly when: 'before' | 'during' | 'stopped';
-  readonly stop: 'none' | 'kill' | 'pause' | 'commit';
-  readonly sequel: 'resume' | 'rollback';
-  /** The write after which the client dies, or the cluster changes. */
-  readonly write: number;
-  readonly timeoutS: number;
-  readonly startS: number | undefined;
-  /** The request of a pod that fits on no node. */
-  readonly large: number;
 }
 
-function drawCluster(
-  { int, pick, chance }: Random,
-  hasEmpty: boolean,
-): Pick<Drawn, 'nodes' | 'apps' | 'large'> {
+export interface Drawn extends Layout {
+  readonly by: 'apply' | 'agent' | 'drain' | 'evict-rest';
+  /** Of the plan for `apply`. By default it saves money. */
+  readonly goal?: 'evacuate' | 'rebalance' | 'make-room' | 'hybrid' | undefined;
+  readonly drained?: readonly string[];
+  readonly traits?: Readonly<Record<string, Traits>>;
+  readonly settings: Settings;
+  /** The calls that must stay within a zone, by their index in `CALLS`. */
+  readonly limited?: readonly number[];
+  /** Whether Karpenter owns the nodes, so that a run can delete them. */
+  readonly removes?: boolean;
+  /** A sweeper on standby cleans up, but holds no lease. With `gates`, the cluster also has Restow's admission policy. */
+  readonly sweeper?: 'standby' | 'elected' | 'gates' | undefined;
+  /** Minutes until the maintenance window closes. */
+  readonly windowMin?: number | undefined;
+  readonly soakMin?: number | undefined;
+  readonly stop?: '--slots=1' | '--commit' | undefined;
+  readonly timeoutS?: number;
+  readonly events: readonly Disturbance[];
+  /** What the person does with a run that has stopped, and after how long. An agent is away for as long. */
+  readonly sequel?: 'resume' | 'abort' | 'rollback' | 'rollback --slots=1';
+  readonly sequelS?: number;
+}
+
+/** Nodes of several prices and zones, some of them nearly full. */
+function drawMixed({ int, pick, chance }: Random, hasEmpty: boolean): Layout {
   const [names, zones] = [[...'abcdefg'].slice(0, int(4, 7)), int(2, 3)];
   const nodes: Nodes = Object.fromEntries(names.map((name, i) => [name, [int(1, 4), i % zones]]));
   const free = Object.fromEntries(names.map((name) => [name, MILLICORES]));
@@ -107,55 +145,176 @@ function drawCluster(
   for (const name of SERVICES.slice(2))
     add(name, int(1, 3), pick([500, 1000, 2000]), { hasBudget: chance(0.3), hasScratch: name === 'feed' });
   if (chance(0.4)) add('pg', 3, 1000, DATABASE);
+  for (const name of STORES) if (chance(0.3)) add(name, 1, 1000, STORE);
   if (chance(0.4)) add('tool', 1, 500, pick([PINNED, { isProtected: true }]));
   const full = pick(names);
   if (chance(0.3) && free[full] > 1000) add('bulk', 1, free[full] - 600, {}, [full]);
   return {
     nodes: hasEmpty ? { ...nodes, y: [int(1, 4), 1] } : nodes,
     apps,
-    large: Math.min(MILLICORES - 100, Math.max(...Object.values(free)) + 400),
   };
+}
+
+/** Dear nodes whose pods all fit on two cheap ones, which may be in another zone. Such a run has several slots. */
+function drawMigration({ int, pick, chance }: Random): Layout {
+  const sources = [...'abcd'].slice(0, int(2, 4));
+  const [zone, arePaired] = [Number(chance(0.5)), chance(0.3)];
+  const apps: Apps = { log: ['xy', 100, PINNED] };
+  for (const [i, name] of SERVICES.slice(0, arePaired ? 4 : int(2, 5)).entries()) {
+    const hosts = arePaired ? sources[i >> 1] : pick(sources) + (chance(0.3) ? pick(sources) : '');
+    apps[name] = [hosts, 1000, { hasBudget: chance(0.25) }];
+  }
+  for (const name of STORES) if (chance(0.6)) apps[name] = [pick(sources), 1000, STORE];
+  if (chance(0.25)) apps['pg'] = ['abx', 1000, DATABASE];
+  const used = sources.filter((node) => Object.values(apps).some(([hosts]) => hosts.includes(node)));
+  const nodes: Nodes = Object.fromEntries(used.map((name, i) => [name, [6 - i, 0]]));
+  return { nodes: { ...nodes, x: [1, zone], y: [1, zone] }, apps };
+}
+
+function drawTraits({ pick, chance }: Random): Traits {
+  const hasService = chance(0.6);
+  if (chance(0.03)) return { hasService, hasInit: true, startS: 720, probeMin: 30 };
+  const startS = pick([undefined, 5, 20, 20, 45, 90, 110, 240]);
+  return { hasService, startS, probeMin: pick([undefined, undefined, undefined, 20, 30]) };
+}
+
+function drawEvents(
+  { int, pick, chance }: Random,
+  by: Drawn['by'],
+  services: string[],
+  { apps, nodes }: Layout,
+): Disturbance[] {
+  const during = (): { at: Moment; afterS: number } =>
+    chance(0.3)
+      ? { at: `write ${int(3, 30)}`, afterS: 0 }
+      : {
+          at: pick(['pod 1', 'pod 1', 'pod 2', 'pod 2', 'pod 3', 'pod 4', 'restart 1', 'restart 1', 'split']),
+          afterS: pick([0, 1, 1, 3, 10, 30, 80]),
+        };
+  const when = (share: number, ...steps: Moment[]) => (chance(share) ? { at: pick(steps) } : during());
+  const lasting = (share: number, longestS: number) => (chance(share) ? undefined : int(30, longestS));
+  const gates = { agent: ['switch', 'switch', 'pause'], apply: ['pause', 'pause', 'health'] } as const;
+  const all: [share: number, event: Disturbance][] = [
+    [
+      0.4,
+      {
+        ...when(0.6, 'start'),
+        do: 'fail',
+        how: pick([...FAILURES, 'ImagePullBackOff', 'ImagePullBackOff', 'ContainerCreating']),
+        where: pick(['all', 'target', 'elsewhere', 'elsewhere', pick(services), pick(Object.keys(apps))]),
+        sparesOwners: chance(0.2),
+        forS: lasting(0.8, 600),
+      },
+    ],
+    [
+      0.35,
+      {
+        ...during(),
+        do: by === 'agent' || by === 'apply' ? pick(gates[by]) : 'pause',
+        forS: lasting(0.3, 1500),
+      },
+    ],
+    [
+      0.45,
+      {
+        ...during(),
+        do: 'signal',
+        name: pick(
+          by === 'agent' ? ['SIGTERM', 'kill'] : ['SIGINT', 'SIGINT', 'SIGTERM', 'SIGHUP', 'kill', 'kill'],
+        ),
+      },
+    ],
+    [
+      0.35,
+      {
+        ...when(0.25, 'start'),
+        do: 'blip',
+        of: pick(['webhook', 'webhook', 'api', 'lost-answer']),
+        forS: pick([0, 3, 8]),
+      },
+    ],
+    [
+      0.3,
+      {
+        ...when(0.5, 'start', 'stopped'),
+        do: 'change',
+        change: pick([...CHANGES, 'scale-up', 'fill']),
+        app: pick(services),
+        node: pick(Object.keys(nodes)),
+      },
+    ],
+    [
+      0.18,
+      {
+        ...when(0.3, 'plan', 'start', 'stopped'),
+        do: 'outage',
+        of: pick(['node', 'node', 'zone', 'zone', 'notice']),
+        where: pick(['source', 'target', 'any']),
+        choice: int(0, 1000),
+        staleS: pick([0, 0, 30]),
+        forS: lasting(0.7, 500),
+      },
+    ],
+    [0.1, { at: 'split', do: 'slow', startS: 60 * int(1, 8) }],
+  ];
+  return all.flatMap(([share, event]) => (chance(share) ? event : []));
 }
 
 export function drawRun(seed: number): Drawn {
   const draws = random(seed);
-  const { int, pick, chance } = draws;
-  const goal = pick(GOALS);
-  const hasEmpty = goal !== 'make-room' && chance(0.4);
-  const cluster = drawCluster(draws, hasEmpty);
-  const node = pick([...Object.values(cluster.apps).flatMap(([hosts]) => [...hosts])]);
-  const other = pick(Object.keys(cluster.nodes).filter((name) => name !== node));
-  const maybe = (share: number, settings: Settings): Settings => (chance(share) ? settings : {});
-  const stop =
-    goal === 'agent'
-      ? pick(['none', 'kill'] as const)
-      : pick(['none', 'none', 'kill', 'kill', 'pause', 'commit'] as const);
+  const { int, pick, chance, shuffled } = draws;
+  const maybe = <Value>(share: number, value: Value): Value | undefined =>
+    chance(share) ? value : undefined;
+  const by = pick(['apply', 'apply', 'apply', 'apply', 'agent', 'agent', 'drain', 'evict-rest'] as const);
+  const goal = maybe(
+    by === 'apply' ? 0.35 : 0,
+    pick(['evacuate', 'rebalance', 'make-room', 'hybrid'] as const),
+  );
+  const layout = chance(goal ? 0.8 : 0.3)
+    ? drawMixed(draws, goal !== 'make-room' && chance(0.4))
+    : drawMigration(draws);
+  const { nodes, apps } = layout;
+  const services = SERVICES.filter((name) => name in apps);
+  const used = new Set(Object.values(apps).flatMap(([hosts]) => [...hosts.replaceAll(/[xy]/g, '')]));
+  const drained = shuffled([...used]).slice(0, int(1, 2));
+  const others = Object.keys(nodes).filter((name) => !drained.includes(name));
+  const isPaced = Number(by === 'apply' || by === 'agent');
   return {
-    ...cluster,
+    ...layout,
+    by,
     goal,
-    node,
-    other,
-    stop,
+    drained,
+    traits: Object.fromEntries(Object.keys(apps).map((name) => [name, drawTraits(draws)])),
     settings: {
-      ...maybe(goal === 'agent' ? 0 : 0.1, { keepLatency: true }),
+      ...maybe(0.1, { keepLatency: true }),
+      ...maybe(0.35, { latencyIn: 'end' as const }),
       ...maybe(0.15, { headroom: { cpu: '25%' } }),
-      ...maybe(0.1, { excludeWorkloads: [`shop/${pick(SERVICES)}`] }),
-      ...maybe(0.3, { excludeNodes: [hasEmpty ? 'y' : other] }),
+      ...maybe(0.1, { excludeWorkloads: [`shop/${pick(services)}`] }),
+      ...maybe(0.2, { excludeNodes: ['y' in nodes ? 'y' : pick(others)] }),
       ...maybe(0.1, { maxMoves: int(2, 6) }),
-      ...maybe(0.4, { restarts: 'replicated' }),
-      ...maybe(0.5, { reserve: 'none' }),
+      ...(maybe(0.75, { allowRecreate: true }) ?? maybe(0.6, { restarts: 'replicated' })),
+      ...maybe(0.75, { reserve: 'none' }),
       ...maybe(0.15, { replicasPerSlot: 2 }),
+      ...maybe(0.35, { nodesPerSlot: pick([2, 2, '100%']) }),
     },
-    hasLimit: goal !== 'agent' && chance(0.7),
-    removes: goal === 'agent' || (goal === 'save' && chance(0.5)),
-    change: pick(CHANGES),
-    victim: pick([...SERVICES, 'web', 'api']),
-    when: pick(
-      stop === 'none' ? (['before', 'during'] as const) : (['before', 'stopped', 'stopped'] as const),
-    ),
-    sequel: stop === 'commit' ? 'rollback' : pick(['resume', 'resume', 'rollback'] as const),
-    write: int(3, 30),
-    timeoutS: goal === 'evict-rest' ? pick([120, 300, 900]) : 1500,
-    startS: pick([undefined, undefined, 10, 45, 110]),
+    limited: pick([[], [], [0], [0, 1], [0, 2]]).filter((i) => CALLS[i].every((name) => name in apps)),
+    removes: chance(goal ? 0 : 0.3 * isPaced),
+    sweeper: pick([undefined, undefined, 'standby', 'elected', 'gates', 'gates']),
+    windowMin: maybe(0.35 * isPaced, pick([2, 5, 15, 15])),
+    soakMin: maybe(0.3 * isPaced, pick([2, 15])),
+    stop: maybe(by === 'apply' ? 0.3 : 0, pick(['--slots=1', '--commit'] as const)),
+    timeoutS: by === 'evict-rest' ? pick([120, 300, 900, 1800]) : 1800,
+    events: drawEvents(draws, by, services, layout),
+    sequel: pick([
+      'resume',
+      'resume',
+      'resume',
+      'resume',
+      'abort',
+      'rollback',
+      'rollback',
+      'rollback --slots=1',
+    ]),
+    sequelS: pick([2, 2, 40, 180, 300]),
   };
 }

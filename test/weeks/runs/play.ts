@@ -1,235 +1,315 @@
-/** Plays a drawn run with the real commands or the agent. */
-import assert from 'node:assert/strict';
+/** Plays a drawn run with the real commands or the agent, and records its history. It judges nothing. */
+import processes from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import type { Pod } from 'kubernetes-types/core/v1';
+import { syncBuiltinESMExports } from 'node:module';
+import { promisify } from 'node:util';
+import type { AgentConfig } from '../../../client/agent/config.ts';
 import { ApiError } from '../../../client/cluster/api-error.ts';
 import { abort } from '../../../client/commands/abort.ts';
 import { apply } from '../../../client/commands/apply.ts';
-import type { Command } from '../../../client/commands/command.ts';
+import { commit } from '../../../client/commands/commit.ts';
 import { drain } from '../../../client/commands/drain.ts';
 import { resume } from '../../../client/commands/resume.ts';
 import { rollback } from '../../../client/commands/rollback.ts';
 import { Failure } from '../../../client/terminal/failure.ts';
 import type { Plan } from '../../../src/model/plan.ts';
-import { clock } from '../agent.ts';
-import { appOf, isUp, nameOf } from '../cluster.ts';
+import { clock, withClockStopped } from '../agent.ts';
+import { isUp, MINUTE } from '../cluster.ts';
 import { Site } from '../marks/site.ts';
-import { type App, app } from '../ordinary/apps.ts';
-import { ZONES } from '../ordinary/placement.ts';
-import { type Scene, story } from '../rules/scene.ts';
-import { disturb } from './changes.ts';
-import { type Drawn, drawRun } from './draw.ts';
-import { CALLS, faultsOf, isCopy, type Outcome, placementOf } from './judge.ts';
+import { app } from '../ordinary/apps.ts';
+import { Scene, story } from '../rules/scene.ts';
+import { ApiServer } from './api-server.ts';
+import { Disturbances } from './disturbances.ts';
+import { type Drawn, MILLICORES, type Signal } from './draw.ts';
+import { type Entry, History } from './history.ts';
+import { CALLS, networkOf } from './network.ts';
+import { crossingOf, requestedOn, stateOf } from './state.ts';
 
-const NEVER = new Promise<never>(() => undefined);
+const COMMANDS = { abort, apply, commit, drain, resume, rollback };
+/** An agent that has been idle for longer than its interval will not act soon. */
+const IDLE_MS = 5.5 * MINUTE;
 
-/** The zones are 20 ms apart. @param limited how many of the calls, from the first, must stay within a zone */
-export function networkOf(calls: readonly string[][], limited: number): object {
-  return {
-    latency: {
-      pairs: ZONES.map((from, i) => ({ from, to: ZONES[(i + 1) % ZONES.length], microseconds: 20_000 })),
-    },
-    calls: calls.map(([from, to], i) => ({
-      from: `shop/${from}`,
-      to: `shop/${to}`,
-      stress: '1M',
-      ...(i < limited && { maxLatencyMicroseconds: 2000 }),
-    })),
-  };
-}
+type Line = [command: keyof typeof COMMANDS, ...argv: string[]];
+
+// A health command takes real time, in which the simulated clock must stand still.
+const [{ exec }, execToEnd] = [processes, promisify(processes.exec)];
+Object.assign(processes, {
+  exec: Object.assign(exec.bind(processes), {
+    [promisify.custom]: (command: string, options: object) =>
+      withClockStopped(() => execToEnd(command, options)),
+  }),
+});
+syncBuiltinESMExports();
 
 class Player {
-  readonly outcome: Outcome = { starts: [], touched: [] };
+  readonly history = new History();
   readonly #scene: Scene;
   readonly #drawn: Drawn;
-  readonly #isDrain: boolean;
-  #target: string;
-  #mayKill: boolean;
-  #isDead = false;
-  #writes = 0;
+  readonly #server: ApiServer;
+  readonly #disturbances: Disturbances;
+  readonly #network: object;
+  #isActive = false;
 
   constructor(scene: Scene, drawn: Drawn) {
     this.#scene = scene;
     this.#drawn = drawn;
-    this.#target = drawn.other;
-    this.#isDrain = drawn.goal === 'drain' || drawn.goal === 'evict-rest';
-    this.#mayKill = drawn.stop === 'kill' || (this.#isDrain && drawn.stop !== 'none');
-    const { store, cluster } = scene.site;
-    cluster.startMsOf = () => drawn.startS && 1000 * drawn.startS;
-    cluster.onMove = (pod) => this.#touch(pod, false);
-    for (const method of ['get', 'create', 'patch', 'replace', 'delete'] as const) {
-      const real = store[method].bind(store) as (path: string, body: unknown) => Promise<unknown>;
-      Reflect.set(store, method, (path: string, body: unknown) =>
-        this.#request(method, path, () => real(path, body)),
-      );
-    }
+    this.#server = new ApiServer(scene, drawn, this.history);
+    this.#disturbances = new Disturbances(scene, drawn, this.history, this.#server);
+    this.#disturbances.onSignal = (name) => this.#signal(name);
+    this.#network = networkOf(
+      CALLS.filter((ends) => ends.every((name) => name in drawn.apps)),
+      drawn.limited ?? [],
+    );
+    this.history.onEntry = (entry) => this.#onEntry(entry);
   }
 
-  #appOf(pod: Pod): App {
-    return this.#scene.site.cluster.apps.get(appOf(pod)) as App;
+  async play(): Promise<void> {
+    const [{ site }, { by }] = [this.#scene, this.#drawn];
+    const first = await this.#prepare();
+    if (first === undefined) return;
+    this.#disturbances.reach('start');
+    await site.wait(this.history.has('change') ? 5 : 0.25);
+    this.#watchMoments();
+    await (by === 'agent' ? this.#playAgent() : this.#playCommands(first));
+    this.#disturbances.end();
+    this.history.note('rest', stateOf(this.#scene));
+    if (site.hasRun) await this.#run(['abort']);
+    await site.wait(3, () => site.cluster.pods.every(isUp));
+    const marks = Object.entries({
+      shield: site.muted,
+      'deletion cost': site.exposed.length,
+      taint: site.nodes(({ spec }) => spec?.taints?.some(({ key }) => key.startsWith('restow'))),
+      gate: this.#server.bindings.size || site.cluster.pods.some(({ spec }) => spec?.schedulingGates?.length),
+      'extra replica': this.#server.extra.values().some(Boolean),
+    }).flatMap(([name, remains]) => (remains ? name : []));
+    this.history.note('end', { ...stateOf(this.#scene), marks });
   }
 
-  #touch(pod: Pod, stoppedFirst: boolean): void {
-    if (!this.outcome.isBack)
-      this.outcome.touched.push({ app: this.#appOf(pod), node: pod.spec?.nodeName ?? '', stoppedFirst });
+  #onEntry(entry: Entry): void {
+    this.#scene.site.lines.push(
+      `  * ${JSON.stringify({ ...entry, at: undefined, said: undefined, status: undefined })}`,
+    );
+    const { history } = this;
+    if (entry.is !== 'placed' || !history.has('command')) return;
+    const placed = history.after(history.all('command')[0]).all('placed');
+    this.#disturbances.reach(`pod ${placed.length}`);
+    this.#disturbances.reach(`restart ${history.all('begin').filter(({ way }) => way === 'restart').length}`);
   }
 
-  /** Adds disruption budgets to the model's API server, and counts the writes. */
-  async #request(method: string, path: string, send: () => Promise<unknown>): Promise<unknown> {
-    if (this.#isDead) return NEVER;
-    const { cluster } = this.#scene.site;
-    const pod = path.endsWith('/eviction') && cluster.pods.find((each) => path.includes(`/${nameOf(each)}/`));
-    if (pod && !isCopy(this.#scene, pod)) {
-      const owner = this.#appOf(pod);
-      if (isUp(pod) && !cluster.mayEvict({ app: owner }))
-        throw new ApiError(429, 'TooManyRequests', 'no eviction', ['the disruption budget forbids it']);
-      this.#touch(pod, true);
-      if (owner.kind === 'Pod') owner.replicas = 0;
-    }
-    const answer = await send();
-    if (method === 'get' || /leases|events|dryRun|reviews/.test(path) || ++this.#writes !== this.#drawn.write)
-      return answer;
-    this.#disturb('during');
-    this.#isDead = this.#mayKill;
-    return this.#isDead ? NEVER : answer;
-  }
-
-  #disturb(when: Drawn['when']): void {
-    if (when !== this.#drawn.when) return;
-    this.outcome.hasChanged = this.#drawn.change !== 'none';
-    disturb(this.#scene, this.#drawn, this.#target);
-  }
-
-  #look(): void {
-    this.outcome.starts.push(placementOf(this.#scene));
-    this.#scene.site.lines.push(JSON.stringify(this.outcome.starts.at(-1)));
-  }
-
-  /** @returns the exit code; undefined if the command was killed */
-  async #run(command: Command, ...argv: string[]): Promise<number | undefined> {
+  #watchMoments(): void {
     const { site } = this.#scene;
-    let ended: number | Error | undefined;
-    void site
-      .begin(command, ...argv)
-      .catch((error: Error) => error)
-      .then((value) => (ended = value));
-    await site.wait(60, () => ended !== undefined || this.#isDead);
-    site.lines.push(`Ended: ${ended}`);
-    if (ended instanceof Failure) return ended.exitCode;
-    if (ended instanceof Error) throw ended;
-    if (ended !== undefined) return ended;
-    assert.ok(this.#isDead, 'the command never ends');
-    clock.dropTimers();
-    site.store.dropWatches();
-    process.removeAllListeners('SIGINT').removeAllListeners('SIGTERM');
-    this.#isDead = false;
-    return undefined;
+    const held = (this.#drawn.settings.keepLatency ? [...CALLS.keys()] : (this.#drawn.limited ?? [])).filter(
+      (i) => crossingOf(this.#scene)[i] === 0,
+    );
+    let [writes, seen, wasSplit] = [0, 0, false];
+    this.#server.onWrite = () => this.#disturbances.reach(`write ${++writes}`);
+    site.watch = () => {
+      if (seen === site.store.changes) return;
+      seen = site.store.changes;
+      const isSplit = held.some((i) => crossingOf(this.#scene)[i] > 0);
+      if (isSplit && !wasSplit) this.history.note('split', {});
+      if (isSplit) this.#disturbances.reach('split');
+      wasSplit = isSplit;
+    };
   }
 
   /** @returns the first command; undefined if its plan does nothing */
-  async #prepare(): Promise<[Command, ...string[]] | undefined> {
-    const { goal, node, settings, hasLimit, removes, stop, timeoutS, large } = this.#drawn;
+  async #prepare(): Promise<Line | undefined> {
+    const { by, goal, drained = [], settings, removes, timeoutS = 1800, nodes } = this.#drawn;
     const [scene, { site }] = [this.#scene, this.#scene];
-    const network = scene.write('network.json', networkOf(CALLS, Number(hasLimit)));
+    const network = scene.write('network.json', this.#network);
     const config = ['--config', scene.write('config.json', { ...settings, network })];
-    const evicting = goal === 'evict-rest' ? ['--force', '--delete-emptydir-data'] : [];
-    if (this.#isDrain)
-      return [drain, node, '--yes', '--take-over', `--timeout=${timeoutS}s`, ...evicting, ...config];
-    if (goal === 'make-room') site.cluster.apps.set('large', app('large', 1, large, 64));
+    if (goal === 'make-room') {
+      const free = MILLICORES - Math.min(...Object.keys(nodes).map((name) => requestedOn(scene, name)));
+      site.cluster.apps.set('large', app('large', 1, Math.min(MILLICORES - 100, free + 400), 64));
+    }
     await site.wait(2.1);
+    this.#disturbances.reach('plan');
+    await site.wait(0.25);
+    if (by === 'drain' || by === 'evict-rest') {
+      this.history.note('planned', { empties: drained, isShort: false, savedPercent: 0 });
+      const evicting = by === 'drain' ? [] : ['--force', '--delete-emptydir-data'];
+      return ['drain', ...drained, '--yes', `--timeout=${timeoutS}s`, ...evicting, ...config];
+    }
     const flags: Record<string, string[]> = {
-      save: [],
-      hybrid: ['--strategy', goal],
-      evacuate: ['--evacuate', node],
+      hybrid: ['--strategy=hybrid'],
+      evacuate: [`--evacuate=${drained}`],
     };
-    await site.plan(...config, ...(flags[goal] ?? [`--${goal}`]));
-    const { slots, returnable, unmet }: Plan = JSON.parse(readFileSync(scene.file, 'utf8'));
-    if (slots.length === 0 && !(removes && returnable.length > 0)) return undefined;
-    this.#target = slots.at(-1)?.moves.at(-1)?.to ?? this.#target;
-    this.outcome.isShort = goal === 'evacuate' && Boolean(unmet?.length);
-    const stops = { none: [], kill: [], pause: ['--slots', '1'], commit: ['--commit'] };
-    return [
-      apply,
-      scene.file,
-      '--yes',
-      '--drain-timeout',
-      '120',
-      ...stops[stop],
-      ...(removes ? ['--emptied', 'karpenter'] : []),
-    ];
+    await site.plan(...config, ...(goal ? (flags[goal] ?? [`--${goal}`]) : []));
+    const { slots, returnable, unmet, cost }: Plan = JSON.parse(readFileSync(scene.file, 'utf8'));
+    if (by === 'apply' && slots.length === 0 && !(removes && returnable.length > 0)) return undefined;
+    this.#disturbances.target = slots.at(-1)?.moves.at(-1)?.to ?? this.#disturbances.target;
+    this.history.note('planned', {
+      empties: goal === 'evacuate' ? drained : goal ? [] : slots.flatMap(({ emptied }) => emptied),
+      isShort: goal === 'evacuate' && Boolean(unmet?.length),
+      savedPercent: Number(cost.savedPercent),
+    });
+    return ['apply', scene.file, '--yes', '--drain-timeout=120'];
   }
 
-  /** @returns whether there was a run to judge */
-  async playCommands(): Promise<boolean> {
-    const [{ site }, { outcome }, { stop, sequel, node, goal }] = [this.#scene, this, this.#drawn];
-    const first = await this.#prepare();
-    if (!first) return false;
-    this.#disturb('before');
-    await site.wait(5);
-    this.#look();
-    outcome.code = await this.#run(...first);
-    this.#mayKill = false;
-    if (goal === 'drain' && this.#writes === 0) return false;
-    if (stop !== 'none' && site.hasRun) {
-      this.#disturb('stopped');
-      await site.wait(this.#drawn.write % 2 === 0 ? 5 : 1);
-      this.#look();
-      // A deleted node cannot take its pods back.
-      outcome.isBack =
-        sequel === 'rollback' &&
-        site.hasRun &&
-        site.nodes().length >=
-          Object.keys(this.#drawn.nodes).length - Number(this.#drawn.change === 'lost-node');
-      if (this.#isDrain && !outcome.isBack) outcome.code = await this.#run(...first);
-      else if (site.hasRun) outcome.code = await this.#run(outcome.isBack ? rollback : resume, '--take-over');
-    }
-    Object.assign(outcome, { code: outcome.code ?? 0, isPaused: site.hasRun, left: site.appsOn(node) });
-    if (site.hasRun) assert.equal(await this.#run(abort, '--take-over'), 0, 'abort fails');
-    await site.wait(3);
-    return true;
+  /** Opens the run's maintenance window, if it has one. */
+  #openWindow(): string | undefined {
+    const { windowMin } = this.#drawn;
+    if (windowMin === undefined) return undefined;
+    const end = MINUTE * (Math.ceil(clock.now / MINUTE) + windowMin);
+    this.#disturbances.after((end - clock.now) / 1000, () => {
+      if (!this.history.all('opened').some(({ gate }) => gate === 'window'))
+        this.#disturbances.close('window');
+    });
+    return `23:00-${new Date(end).toISOString().slice(11, 16)} UTC`;
   }
 
-  async playAgent(): Promise<boolean> {
+  #signal(name: Signal): void {
+    if (!this.#isActive) return;
+    this.history.note('signal', { name });
+    if (name === 'kill' || !process.emit(name, name)) this.#server.isCutOff = true;
+  }
+
+  async #noteExit(name: string, code: Entry<'exit'>['code'], firstLine: number): Promise<void> {
     const { site } = this.#scene;
-    const { restarts, reserve, ...planning } = this.#drawn.settings;
-    this.#disturb('before');
-    this.#look();
-    await site.startAgent({ emptied: 'karpenter', planning }, { restarts, reserve });
-    await site.wait(12, () => this.#isDead);
-    this.#mayKill = false;
-    if (this.#isDead) {
-      this.#isDead = false;
-      this.#disturb('stopped');
-      site.agent.restart();
-      await site.wait(8);
+    this.#isActive = false;
+    if (code === 'killed') {
+      // A timer that has just fired would set the next one.
+      await site.wait(1, () => true);
+      site.agent.kill();
     }
-    await site.until(() => !site.hasRun);
-    this.outcome.code = 0;
-    return true;
+    const { blip } = this.#server;
+    Object.assign(this.#server, { isCutOff: false, blip: undefined });
+    const status = await site.agent.status();
+    this.#server.blip = blip;
+    const said = site.lines.slice(firstLine).join('\n');
+    this.history.note('exit', { name, code, said, status, ...stateOf(this.#scene) });
+  }
+
+  async #run([name, ...argv]: Line): Promise<void> {
+    const { site } = this.#scene;
+    const { length } = site.lines;
+    let code: Entry<'exit'>['code'] | undefined;
+    this.history.note('command', { name, ...stateOf(this.#scene) });
+    this.#isActive = true;
+    void site
+      .begin(COMMANDS[name], ...argv, '--take-over')
+      .catch((error: Error) => {
+        const isExpected = error instanceof Failure || error instanceof ApiError;
+        site.lines.push(`error: ${isExpected ? error.message : error.stack}`);
+        return isExpected ? 1 : ('crash' as const);
+      })
+      .then((value) => (code = value));
+    const isOver = () => code !== undefined || this.#server.isCutOff;
+    const isParked = () =>
+      site.lines
+        .slice(length)
+        .slice(-8)
+        .some((line) => line.startsWith('Waiting for the maintenance window'));
+    await site.wait(
+      this.#drawn.by === 'apply' || name === 'rollback' ? 240 : 31,
+      () => isOver() || isParked(),
+    );
+    if (!isOver()) {
+      if (!isParked()) this.history.note('hangs', { name });
+      this.#signal('SIGINT');
+      await site.wait(1, isOver);
+    }
+    await this.#noteExit(name, code ?? 'killed', length);
+  }
+
+  async #playCommands(first: Line): Promise<void> {
+    const [{ site }, { history }] = [this.#scene, this];
+    const { soakMin, stop, removes, events, sequelS = 2 } = this.#drawn;
+    const window = this.#openWindow();
+    const flags = [
+      window && `--window=${window}`,
+      soakMin && `--soak=${soakMin}m`,
+      removes && '--emptied=karpenter',
+      events.some((event) => event.do === 'health') && `--health=test ! -e '${this.#disturbances.alarm}'`,
+      stop,
+    ];
+    await this.#run([...first, ...flags.flatMap((flag) => flag || [])]);
+    // The person tries once after a failure, and again after each interruption.
+    for (let tries = 0; site.hasRun && !history.has('hangs'); tries++) {
+      if (tries > 0 && !history.since('command').has('signal', 'closed', 'blip') && !this.#awaitsCommit())
+        break;
+      this.#disturbances.reach('stopped');
+      await site.wait(sequelS / 60);
+      // A command that cannot reach the API server does not start.
+      await site.wait(1, () => (this.#server.blip?.until ?? 0) <= clock.now);
+      for (const gate of ['health', 'window'] as const) this.#disturbances.open(gate);
+      await this.#run(this.#sequel(first));
+    }
+  }
+
+  #awaitsCommit(): boolean {
+    return /waiting for kubectl restow commit/.test(this.history.last('exit')?.status ?? '');
+  }
+
+  #sequel(first: Line): Line {
+    const { sequel = 'resume', windowMin } = this.#drawn;
+    if (sequel !== 'resume') return sequel.split(' ') as Line;
+    if (this.#awaitsCommit()) return ['commit', '--yes'];
+    if (first[0] === 'drain' && !this.history.has('closed')) return first;
+    return ['resume', '--yes', ...(windowMin ? ['--window=00:00-24:00'] : [])];
+  }
+
+  async #playAgent(): Promise<void> {
+    const [{ site }, { history }] = [this.#scene, this];
+    const { settings, removes, soakMin, sequelS = 2, events } = this.#drawn;
+    const { restarts, reserve, allowRecreate, nodesPerSlot, ...planning } = settings;
+    const window = this.#openWindow();
+    const policy = {
+      ...{ restarts, reserve, allowRecreate, nodesPerSlot, surplusFor: '0s', maxUnreadyNodes: '50%' },
+      ...(window && { windows: [window] }),
+      ...(soakMin && { soak: `${soakMin}m` }),
+    };
+    const edit = (config: AgentConfig) => Object.assign(config, { statedNetwork: this.#network });
+    const { length } = site.lines;
+    history.note('command', { name: 'agent', ...stateOf(this.#scene) });
+    await site.startAgent({ planning, ...(removes && { emptied: 'karpenter' }) }, policy, edit);
+    const [startedAt, reopens] = [clock.now, events.some((event) => event.do === 'switch' && event.forS)];
+    const isGone = () => this.#server.isCutOff || !site.agent.isWorking;
+    let busyAt = clock.now;
+    const isAtRest = (): boolean => {
+      const isHeld =
+        reopens && history.all('closed', 'opened').findLast(({ gate }) => gate === 'switch')?.is === 'closed';
+      const isRunning = site.store
+        .all<{ data?: { progress?: string } }>('configmaps')
+        .some(({ data }) => data?.progress?.includes('"paused"') === false);
+      if (isRunning || isHeld) busyAt = clock.now;
+      return clock.now - busyAt > IDLE_MS || (!site.hasRun && clock.now - startedAt > 60 * MINUTE);
+    };
+    for (;;) {
+      this.#isActive = true;
+      await site.wait(300, () => isGone() || isAtRest());
+      if (!isGone()) break;
+      await this.#noteExit('agent', this.#server.isCutOff ? 'killed' : 0, length);
+      this.#disturbances.reach('stopped');
+      await site.wait(sequelS / 60);
+      site.agent.restart(edit);
+      busyAt = clock.now;
+    }
+    if (!isAtRest()) history.note('hangs', { name: 'agent' });
+    site.agent.kill();
+    await this.#noteExit('agent', 0, length);
   }
 }
 
-/** @returns what was played @throws if the run has a fault */
-export async function playRun(seed: number): Promise<string> {
-  const drawn = drawRun(seed);
-  let played = 'no run';
-  const { play } = story('', drawn.nodes, drawn.apps, async (scene) => {
-    const player = new Player(scene, drawn);
-    if (!(await (drawn.goal === 'agent' ? player.playAgent() : player.playCommands()))) return;
-    const { code, hasChanged, isBack, isPaused } = player.outcome;
-    const faults = faultsOf(scene, drawn, player.outcome);
-    scene.site.lines.push(JSON.stringify(placementOf(scene)), JSON.stringify(drawn));
-    assert.ok(faults.length === 0, faults.join('; '));
-    played = [
-      drawn.goal,
-      hasChanged ? drawn.change : 'unchanged',
-      isBack && 'rollback',
-      isPaused && 'paused',
-      `exit ${code}`,
-    ]
-      .filter(Boolean)
-      .join(', ');
+/** @param log gets Restow's output and the history, with the time of each line */
+export function playRun(drawn: Drawn, log: (line: string) => void): Promise<History> {
+  const { nodes, apps, traits = {}, sweeper = 'none', removes = false } = drawn;
+  return Site.play({ prices: {}, hasKarpenter: removes }, async (site) => {
+    site.sweeper = sweeper === 'gates' ? 'elected' : sweeper;
+    site.cluster.startMsOf = () => 5000;
+    await story('', nodes, apps, async () => undefined).play(site);
+    for (const name of Object.keys(traits).filter((each) => traits[each].hasService)) {
+      const spec = { selector: { app: name }, ports: [{ port: 80 }] };
+      site.store.put({ apiVersion: 'v1', kind: 'Service', metadata: { name, namespace: 'shop' }, spec });
+    }
+    const push = site.lines.push.bind(site.lines);
+    site.lines.push = (line) => {
+      log(`${new Date().toISOString().slice(11, 19)} ${line.trimEnd()}`);
+      return push(line);
+    };
+    const player = new Player(new Scene(site), drawn);
+    await player.play();
+    return player.history;
   });
-  await Site.play({ prices: {}, hasKarpenter: drawn.removes }, play);
-  return played;
 }

@@ -11,12 +11,12 @@ import { rollback } from '../../../client/commands/rollback.ts';
 import type { Story } from '../marks/site.ts';
 import { app } from '../ordinary/apps.ts';
 import { type Apps, DATABASE, type Nodes, PINNED, type Scene, story, THREE } from '../rules/scene.ts';
-import { networkOf } from './play.ts';
+import { networkOf } from './network.ts';
 
 const TWO: Nodes = { a: [5], b: [1] };
 const FAR: Nodes = { a: [5], b: [1, 1] };
 const SHOP: Apps = { web: ['a'], api: ['a'], log: ['b', 100, PINNED] };
-const NEAR = networkOf([['web', 'api']], 1);
+const NEAR = networkOf([['web', 'api']], [0]);
 
 async function evictRest(scene: Scene, evictions: number, ...flags: string[]): Promise<void> {
   const code = await scene.run(drain, 'a', '--yes', '--evict-rest', ...flags);
@@ -114,7 +114,7 @@ export const ENDINGS: readonly Story[] = [
         '--strategy hybrid --network',
         networkOf(
           ['api', 'cart', 'db'].map((to) => ['web', to]),
-          0,
+          [],
         ),
       );
       await scene.assertHolds(true);

@@ -20,9 +20,9 @@ import { KARPENTER_POOL } from '../ordinary/objects.ts';
 import type { Apps, Nodes } from '../rules/scene.ts';
 import { DATABASE, PINNED, type Scene, story, THREE } from '../rules/scene.ts';
 import { Client } from './client.ts';
-import { NOTICE } from './failures.ts';
-import { isCopy } from './judge.ts';
-import { REGIONS, setStopSwitch, splitCalls, startMigrating, TIES } from './migrations.ts';
+import { NOTICE, setStopSwitch } from './disturbances.ts';
+import { CALLS, networkOf } from './network.ts';
+import { isCopy, placementOf } from './state.ts';
 
 const PAIR: Apps = {
   web: ['a', 3000],
@@ -35,6 +35,25 @@ const SIX: Nodes = { a: [3], b: [3], c: [3], d: [1], e: [1], f: [1] };
 const HALF_FULL: Apps = Object.fromEntries([...'abcdef'].map((node) => [`app-${node}`, [node + node, 1900]]));
 const SINGLES: Apps = { web: ['a'], api: ['b'], cart: ['c'], log: ['def', 100, PINNED] };
 const APPLICATION: Apps = { web: ['a'], api: ['b'], cart: ['c'], log: ['xy', 100, PINNED] };
+const TIES = networkOf(CALLS.slice(0, 2), [0, 1]);
+const REGIONS: Nodes = { a: [5], b: [5], c: [5], x: [1, 1], y: [1, 1] };
+
+/** The calls whose pods are in both zones, by their names in Restow's output. */
+function splitCalls(scene: Scene): string[] {
+  const placed = placementOf(scene);
+  return CALLS.slice(0, 2)
+    .filter((ends) => new Set(ends.flatMap((name) => placed[name].map((node) => REGIONS[node][1]))).size > 1)
+    .map(([from, to]) => `shop/${from} -> shop/${to}`);
+}
+
+/** @param minutes until the day's window closes */
+async function startMigrating(scene: Scene, minutes?: number): Promise<void> {
+  const closing = new Date(clock.now + (minutes ?? 0) * MINUTE).toISOString().slice(11, 16);
+  const policy = { reserve: 'none', surplusFor: '0s', ...(minutes && { windows: [`23:00-${closing} UTC`] }) };
+  await scene.site.startAgent({ planning: { latencyIn: 'end' } }, policy, (config) =>
+    Object.assign(config, { statedNetwork: TIES }),
+  );
+}
 
 /** The copy of web is Ready on c, and that of java is starting on b. */
 async function midway(scene: Scene): Promise<Client> {

@@ -1,0 +1,200 @@
+/** Runs that the generator draws too seldom. The judge reads them like any other, and each also states its outcome. */
+import assert from 'node:assert/strict';
+import { type Apps, PINNED } from '../rules/scene.ts';
+import { type Disturbance, type Drawn, STORE, type StartFailure } from './draw.ts';
+import type { History } from './history.ts';
+import { outcomeOf } from './promises.ts';
+
+interface Case {
+  readonly name: string;
+  readonly drawn: Drawn;
+  readonly check: (history: History) => void;
+}
+
+/**
+ * @param hosts the nodes of each workload. All pods fit on the cheap node x, and db moves by restart.
+ * @param expected the nodes in use when the person or the agent has finished, the restarts, and a part of the output
+ */
+function fixed(
+  name: string,
+  hosts: Record<string, string>,
+  more: Partial<Drawn>,
+  expected: [inUse: string | number, restarts: number, said?: RegExp],
+): Case {
+  const apps: Apps = Object.fromEntries(
+    Object.entries(hosts).map(([app, on]) => [app, [on, 1000, /db|queue/.test(app) ? STORE : {}]]),
+  );
+  const sources = [...new Set(Object.values(hosts).join(''))].sort();
+  const drawn: Drawn = {
+    by: 'apply',
+    nodes: { ...Object.fromEntries(sources.map((node, i) => [node, [6 - i]])), x: [1, more.limited ? 1 : 0] },
+    apps: { ...apps, log: ['x', 100, PINNED] },
+    drained: ['a'],
+    events: [],
+    ...more,
+    traits: { ...Object.fromEntries(Object.keys(hosts).map((app) => [app, { startS: 20 }])), ...more.traits },
+    settings: { allowRecreate: true, reserve: 'none', ...more.settings },
+  };
+  const check = (history: History): void => {
+    const { inUse, restarts } = outcomeOf(history);
+    assert.deepEqual(
+      [typeof expected[0] === 'number' ? inUse.length : inUse, restarts],
+      expected.slice(0, 2),
+    );
+    assert.match(
+      history
+        .all('exit')
+        .map(({ said, status }) => `${said}\n${status}`)
+        .join('\n'),
+      expected[2] ?? /^/,
+    );
+  };
+  return { name, drawn, check };
+}
+
+function fail(where: string, how: StartFailure = 'ImagePullBackOff'): Disturbance {
+  return { at: 'start', do: 'fail', where, how };
+}
+
+const TOGETHER = { nodesPerSlot: 2 };
+const PAUSE: Disturbance = { at: 'pod 1', afterS: 3, do: 'pause' };
+const TWO = { web: 'a', api: 'b' };
+const PAIRS = { web: 'a', api: 'a', cart: 'b', pay: 'b' };
+
+export const CASES: readonly Case[] = [
+  ...(['apply', 'agent'] as const).flatMap((by) => [
+    fixed(
+      `${by} restarts no database while the registry is down`,
+      { api: 'a', db: 'b' },
+      { by, settings: TOGETHER, events: [fail('all')], sequel: 'abort' },
+      ['abx', 0, /[Rr]estarts wait/],
+    ),
+    fixed(
+      `${by} restarts a database once a copy has started on its target`,
+      { api: 'a', web: 'b', db: 'b' },
+      { by, settings: TOGETHER, events: [fail('api')], sequel: 'abort' },
+      ['ax', 1],
+    ),
+    fixed(
+      `${by} gives a pod that cannot mount its volume no time for its probe`,
+      { db: 'a' },
+      { by, traits: { db: { probeMin: 60 } }, events: [fail('x', 'ContainerCreating')], sequel: 'abort' },
+      ['ax', 1],
+    ),
+  ]),
+  fixed(
+    'resume ends the wait of a restart',
+    { api: 'a', db: 'b' },
+    { settings: TOGETHER, events: [fail('api')] },
+    ['ax', 1],
+  ),
+  fixed('a pause holds after a skip', TWO, { events: [fail('api'), PAUSE], sequel: 'abort' }, ['abx', 0]),
+  fixed(
+    'a window holds after a skip',
+    TWO,
+    { events: [fail('api', 'unready')], windowMin: 2, sequel: 'abort' },
+    ['abx', 0],
+  ),
+  fixed(
+    'the stop switch holds after a skip',
+    TWO,
+    { by: 'agent', events: [fail('api'), { ...PAUSE, do: 'switch' }] },
+    ['abx', 0],
+  ),
+  fixed(
+    'a pause survives a restart of the agent',
+    TWO,
+    { by: 'agent', events: [PAUSE, { at: 'pod 1', afterS: 10, do: 'signal', name: 'kill' }] },
+    [2, 0],
+  ),
+  fixed(
+    'a pause survives a retry',
+    TWO,
+    { events: [PAUSE, { at: 'pod 1', afterS: 17, do: 'blip', of: 'api', forS: 8 }], sequel: 'abort' },
+    [2, 0],
+  ),
+  fixed(
+    'the limit of --slots survives a retry',
+    TWO,
+    {
+      stop: '--slots=1',
+      events: [{ at: 'pod 1', afterS: 17, do: 'blip', of: 'api', forS: 8 }],
+      sequel: 'abort',
+    },
+    [2, 0],
+  ),
+  fixed(
+    'a rollback withdraws a pause',
+    { web: 'abc' },
+    {
+      settings: { replicasPerSlot: 1 },
+      nodes: { a: [6], b: [5], c: [4], x: [1], y: [1] },
+      apps: { web: ['abc'], log: ['xy', 100, PINNED] },
+      events: [{ ...PAUSE, at: 'pod 2' }],
+      sequel: 'rollback',
+    },
+    ['abcxy', 0, /Undone with 2 moves/],
+  ),
+  fixed(
+    'Ctrl-C and resume restart a database once',
+    { web: 'a', db: 'a' },
+    {
+      traits: { web: { startS: 20, hasService: true } },
+      events: [{ at: 'restart 1', afterS: 1, do: 'signal', name: 'SIGINT' }],
+    },
+    ['x', 1, /copies in progress are withdrawn/],
+  ),
+  fixed(
+    "the sweeper's undo spares a pod that is starting",
+    { db: 'a' },
+    {
+      sweeper: 'gates',
+      traits: { db: { startS: 240 } },
+      events: [{ at: 'restart 1', afterS: 1, do: 'signal', name: 'kill' }],
+      sequelS: 180,
+    },
+    ['x', 1],
+  ),
+  fixed(
+    'a pod keeps its time between two init containers',
+    { db: 'a' },
+    { traits: { db: { hasInit: true, startS: 720, probeMin: 30 } } },
+    ['x', 1],
+  ),
+  fixed(
+    'one failed restart does not repeat another',
+    { db: 'a', queue: 'a' },
+    { traits: { queue: { startS: 240 } }, events: [fail('db')], sequel: 'abort' },
+    ['ax', 2],
+  ),
+  ...([undefined, 'gates'] as const).flatMap((sweeper) => [
+    ...(['apply', 'drain'] as const).map((by) =>
+      fixed(
+        `${by} sends a database back that cannot pull its image, ${sweeper ?? 'no gates'}`,
+        { db: 'a' },
+        { by, sweeper, events: [fail('x')], sequel: 'abort' },
+        ['ax', 1],
+      ),
+    ),
+    ...(['start', 'write 4'] as const).map((at) =>
+      fixed(
+        `a webhook that misses calls at ${at} costs no eviction, ${sweeper ?? 'no gates'}`,
+        { web: 'a' },
+        { by: 'evict-rest', sweeper, events: [{ at, do: 'blip', of: 'webhook', forS: 8 }] },
+        ['x', 0],
+      ),
+    ),
+  ]),
+  fixed(
+    'a closed terminal withdraws the copies',
+    TWO,
+    { events: [{ at: 'pod 1', do: 'signal', name: 'SIGHUP' }] },
+    ['x', 0],
+  ),
+  fixed(
+    'the agent begins a plan that is longer than its window',
+    PAIRS,
+    { by: 'agent', limited: [0, 2], windowMin: 15, soakMin: 15 },
+    [2, 0],
+  ),
+];

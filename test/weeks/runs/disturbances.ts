@@ -1,0 +1,192 @@
+/** Carries out the events of a drawn run, each at its moment. */
+import { rmSync, writeFileSync } from 'node:fs';
+import type { ContainerState, PodStatus } from 'kubernetes-types/core/v1';
+import { pause } from '../../../client/commands/pause.ts';
+import { isUp } from '../cluster.ts';
+import type { Site } from '../marks/site.ts';
+import type { LivePod } from '../ordinary/cluster.ts';
+import type { Scene } from '../rules/scene.ts';
+import { type ApiServer, factsOf } from './api-server.ts';
+import { makeChange } from './changes.ts';
+import type { Disturbance, Drawn, Moment, Signal, StartFailure } from './draw.ts';
+import type { Gate, History } from './history.ts';
+import { isReplacement, slotUnderWay } from './state.ts';
+
+export const NOTICE = { spec: { taints: [{ key: 'cloud.example/terminating', effect: 'NoSchedule' }] } };
+
+export function setStopSwitch({ store }: Site, isOn: boolean): void {
+  const annotations = isOn ? { 'restow.dev/paused': 'true' } : {};
+  store.put({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'restow-system', annotations } });
+}
+
+function container(name: string, state: ContainerState, restartCount = 0) {
+  return { name, image: '', imageID: '', ready: false, restartCount, state };
+}
+
+export function failedStatus(how: StartFailure): PodStatus {
+  const startTime = new Date().toISOString();
+  if (how === 'rejected') return { phase: 'Failed', reason: 'UnexpectedAdmissionError' };
+  if (how === 'unready')
+    return { startTime, phase: 'Running', containerStatuses: [container('main', { running: {} })] };
+  const crashes = how === 'CrashLoopBackOff';
+  const containerStatuses = [container('main', { waiting: { reason: how } }, crashes ? 3 : 0)];
+  return { startTime, phase: crashes ? 'Running' : 'Pending', containerStatuses };
+}
+
+const BETWEEN_INITS: PodStatus = {
+  phase: 'Pending',
+  initContainerStatuses: [
+    container('restore', { terminated: { exitCode: 0 } }),
+    container('migrate', { waiting: { reason: 'PodInitializing' } }),
+  ],
+};
+
+export class Disturbances {
+  /** A node that the plan moves a pod to. */
+  target: string;
+  onSignal: (name: Signal) => void = () => undefined;
+  readonly #scene: Scene;
+  readonly #drawn: Drawn;
+  readonly #history: History;
+  readonly #server: ApiServer;
+  readonly #waiting: Set<Disturbance>;
+  #failing: Extract<Disturbance, { do: 'fail' }> | undefined;
+  #isOver = false;
+
+  constructor(scene: Scene, drawn: Drawn, history: History, server: ApiServer) {
+    this.#scene = scene;
+    this.#drawn = drawn;
+    this.#history = history;
+    this.#server = server;
+    this.#waiting = new Set(drawn.events);
+    this.target = Object.keys(drawn.nodes).findLast((name) => !drawn.drained?.includes(name)) ?? '';
+    const { cluster } = scene.site;
+    cluster.failureOf = (pod) => this.#start(pod);
+    cluster.startMsOf = ({ name }) => 1000 * (drawn.traits?.[name]?.startS ?? 0) || undefined;
+  }
+
+  /** The health check fails while this file exists. */
+  get alarm(): string {
+    return `${this.#scene.file}.alarm`;
+  }
+
+  reach(moment: Moment): void {
+    for (const event of this.#waiting) {
+      if (event.at !== moment) continue;
+      this.#waiting.delete(event);
+      // The model's controllers must finish their pass first.
+      if (event.afterS || /^(pod|restart|split)/.test(moment))
+        this.after(event.afterS ?? 0, () => this.#strike(event));
+      else if (!this.#isOver) this.#strike(event);
+    }
+  }
+
+  after(seconds: number | undefined, act: () => void): void {
+    if (seconds !== undefined)
+      this.#scene.site.cluster.after(1000 * seconds + 1, () => this.#isOver || act());
+  }
+
+  end(): void {
+    this.#isOver = true;
+    this.#server.blip = undefined;
+  }
+
+  close(gate: Gate): void {
+    this.#history.note('closed', { gate, underWay: slotUnderWay(this.#scene) });
+  }
+
+  open(gate: Gate): void {
+    if (gate === 'health') rmSync(this.alarm, { force: true });
+    if (gate === 'switch') setStopSwitch(this.#scene.site, false);
+    this.#history.note('opened', { gate });
+  }
+
+  #strike(event: Disturbance): void {
+    const { site } = this.#scene;
+    switch (event.do) {
+      case 'fail':
+        this.#failing = event;
+        this.after(event.forS, () => (this.#failing = undefined));
+        break;
+      case 'pause':
+        // The command fails if there is no run, or no API server.
+        site.begin(pause).then(
+          () => this.close('pause'),
+          () => undefined,
+        );
+        break;
+      case 'health':
+        writeFileSync(this.alarm, '');
+        this.close('health');
+        break;
+      case 'switch':
+        setStopSwitch(site, true);
+        this.close('switch');
+        this.after(event.forS, () => this.open('switch'));
+        break;
+      case 'signal':
+        this.onSignal(event.name);
+        break;
+      case 'blip':
+        this.#server.blip = { ...event };
+        break;
+      case 'change':
+        this.#history.note('change', { change: event.change, app: event.app, node: event.node });
+        makeChange(this.#scene, event, this.target);
+        break;
+      case 'outage':
+        this.#failNodes(event);
+        break;
+      case 'slow':
+        site.cluster.startMsOf = () => 1000 * event.startS;
+    }
+  }
+
+  #failNodes({ of, where, choice, staleS, forS }: Extract<Disturbance, { do: 'outage' }>): void {
+    const { site } = this.#scene;
+    const { cluster } = site;
+    const replacements = cluster.pods.filter(isReplacement);
+    const starting = replacements.filter((pod) => !isUp(pod));
+    const target = (starting.length > 0 ? starting : replacements).map(({ spec }) => spec?.nodeName).join('');
+    const among = [...({ source: site.cordoned, target, any: '' }[where] || site.inUse)].filter((name) =>
+      cluster.machines.has(name),
+    );
+    const first = among[choice % among.length];
+    if (first === undefined) return;
+    if (of === 'notice') {
+      this.#history.note('notice', { node: first });
+      site.edit(first, NOTICE);
+      return;
+    }
+    const zone = cluster.hosts.filter(
+      (host) => of === 'zone' && host.zone === cluster.machines.get(first)?.zone,
+    );
+    for (const node of new Set([first, ...zone.map(({ name }) => name)])) {
+      this.#history.note('died', { node });
+      // The nodes of a zone are not all noticed at once.
+      cluster.fail(node, node === first ? 0 : (choice % 3) * 5000, 1000 * staleS);
+      this.after(forS, () => cluster.recover(node));
+    }
+  }
+
+  /** @returns the status of a new pod that fails to start */
+  #start({ pod, app }: LivePod): PodStatus | undefined {
+    const facts = factsOf(pod);
+    const { how, where = '', sparesOwners } = this.#failing ?? {};
+    const places = [
+      'all',
+      app.name,
+      facts.node,
+      facts.node === this.target && 'target',
+      !this.#drawn.apps[app.name]?.[0].includes(facts.node) && 'elsewhere',
+    ];
+    // The model's controllers would replace a rejected pod without end, because they have no back-off.
+    const isSpared =
+      (sparesOwners || how === 'rejected') && !(isReplacement(pod) && app.kind === 'Deployment');
+    const failure = places.includes(where) && !isSpared ? how : undefined;
+    this.#history.note('placed', { ...facts, isSteered: isReplacement(pod), failure });
+    if (!failure && this.#drawn.traits?.[app.name]?.hasInit)
+      this.#scene.site.store.put({ ...pod, status: BETWEEN_INITS });
+    return failure && failedStatus(failure);
+  }
+}

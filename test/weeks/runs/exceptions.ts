@@ -1,0 +1,30 @@
+/** The exceptions to the promises of a run. Each quotes the page of the manual that makes it. */
+const RUNS = 'reference/runs.md';
+const MAINTENANCE = 'guides/maintenance.md';
+const AGENT = 'guides/agent.md';
+
+export const EXCEPTIONS = {
+  overtime: [AGENT, 'If the window closes first, the agent continues the moves that restore those limits'],
+  rollback: [RUNS, 'Your `rollback` ignores windows and health checks'],
+  evictsRest: [RUNS, '`--evict-rest` evicts what cannot move'],
+  waivesLimits: [MAINTENANCE, 'it waives these limits if they block the move'],
+  failedSuccessor: [RUNS, 'unless its successor fails'],
+  givenUp: [RUNS, 'or you abort or roll back'],
+  evidence: [RUNS, "becomes Ready on the restart's target"],
+  noWayBack: [RUNS, 'if its old node can take it'],
+  noClient: [RUNS, 'Only a running client does that'],
+  abandoned: [RUNS, 'After 90 seconds, it undoes the batch'],
+  drainWaits: [MAINTENANCE, 'waits for Jobs, rollouts and unready pods'],
+  drainRefuses: [MAINTENANCE, 'If any other pod cannot move, it changes nothing'],
+  drainBudgets: [MAINTENANCE, 'evicts the others within their disruption budgets'],
+  drainExclusion: [MAINTENANCE, 'Stays, so the drain is refused'],
+  drainTimeout: [MAINTENANCE, 'all moves share the first half of `--timeout`'],
+  agentHolds: [AGENT, 'Any other reason to wait pauses such a run'],
+  brokenByOthers: [RUNS, 'A rule that the cluster already breaks may get no worse'],
+  pausesOnLimit: [RUNS, 'If it cannot finish, it pauses'],
+  repaired: ['guides/apply.md', 'The run may therefore free fewer nodes than planned'],
+  partialRollback: [RUNS, 'If only some pods can return'],
+} as const;
+
+/** A broken promise, unless one of the exceptions applies. */
+export type Finding = readonly [how: string, unless?: Partial<Record<keyof typeof EXCEPTIONS, unknown>>];

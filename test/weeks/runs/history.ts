@@ -1,0 +1,110 @@
+/** The record of a played run. The judge reads nothing else. */
+import type { Blip, Change, Signal, StartFailure } from './draw.ts';
+import type { State } from './state.ts';
+
+export type Gate = 'pause' | 'switch' | 'health' | 'window';
+
+export interface PodFacts {
+  readonly app: string;
+  readonly pod: string;
+  readonly uid: string;
+  readonly node: string;
+}
+
+interface Facts {
+  /** What the plan or the drain sets out to do. `isShort` marks a plan that cannot reach its own goal. */
+  planned: { empties: readonly string[]; isShort: boolean; savedPercent: number };
+  /** A person starts a command or the agent. */
+  command: State & { name: string };
+  /** `status` is the output of `restow status` at that time. */
+  exit: State & { name: string; code: number | 'killed' | 'crash'; said: string; status: string };
+  /** The command has neither ended nor waits for its window. */
+  hangs: { name: string };
+  /** A journal appears, or turns into its rollback. */
+  run: { isBack: boolean };
+  /** The journal records a new batch. `apps` is as in `closed`. */
+  batch: { apps: readonly string[] };
+  /** Restow makes a copy, adds a replica, or evicts a pod that has no replacement. */
+  begin: { app: string; way: 'adopt' | 'scale' | 'restart' };
+  /** Restow evicts or deletes a pod. */
+  stop: PodFacts & { isNeeded: boolean; isCopy: boolean; hasStarted: boolean };
+  /** A pod gets a node. It is steered if Restow chose that node. */
+  placed: PodFacts & { isSteered: boolean; failure: StartFailure | undefined };
+  ready: PodFacts;
+  adopted: PodFacts & { isNeeded: boolean };
+  /** Anyone removes a pod. `isLoss` says that its workload needed it, and has no copy in its place. */
+  gone: PodFacts & { isLoss: boolean };
+  /** A call with a limit begins to cross zones. */
+  split: object;
+  /** `underWay` has the workloads on the source nodes of the slot under way. */
+  closed: { gate: Gate; underWay: readonly string[] };
+  opened: { gate: Gate };
+  signal: { name: Signal };
+  blip: { of: Blip };
+  change: { change: Change; app: string; node: string };
+  died: { node: string };
+  notice: { node: string };
+  /** The person and the agent have done all that they will. Any run that is left is aborted next. */
+  rest: State;
+  end: State & { marks: readonly string[] };
+}
+
+export type Kind = keyof Facts;
+export type Entry<K extends Kind = Kind> = { [Each in K]: Facts[Each] & { is: Each; at: number } }[K];
+
+export class History {
+  readonly #entries: Entry[];
+  onEntry: (entry: Entry) => void = () => undefined;
+
+  constructor(entries: Entry[] = []) {
+    this.#entries = entries;
+  }
+
+  note<K extends Kind>(is: K, facts: Facts[K]): void {
+    const entry = { is, at: Date.now(), ...facts } as Entry;
+    this.#entries.push(entry);
+    this.onEntry(entry);
+  }
+
+  all<K extends Kind>(...kinds: K[]): Entry<K>[] {
+    return this.#entries.filter(({ is }) => kinds.includes(is as K)) as Entry<K>[];
+  }
+
+  has(...kinds: Kind[]): boolean {
+    return this.all(...kinds).length > 0;
+  }
+
+  last<K extends Kind>(...kinds: K[]): Entry<K> | undefined {
+    return this.all(...kinds).at(-1);
+  }
+
+  before(entry: Entry | undefined): History {
+    return entry ? new History(this.#entries.slice(0, this.#entries.indexOf(entry))) : this;
+  }
+
+  after(entry: Entry | undefined): History {
+    return entry ? new History(this.#entries.slice(this.#entries.indexOf(entry) + 1)) : this;
+  }
+
+  /** The entries after the last one of these kinds. */
+  since(...kinds: Kind[]): History {
+    return this.after(this.last(...kinds));
+  }
+
+  get untilRest(): History {
+    return this.before(this.last('rest'));
+  }
+
+  get isBack(): boolean {
+    return this.last('run')?.isBack === true;
+  }
+
+  get failedStarts(): Entry<'placed'>[] {
+    return this.all('placed').filter(({ failure }) => failure);
+  }
+
+  /** Whether a start or a node has failed, or others have changed the cluster. */
+  get isTroubled(): boolean {
+    return this.has('change', 'died', 'notice') || this.failedStarts.length > 0;
+  }
+}

@@ -1,0 +1,270 @@
+/** The nine promises of docs/reference/runs.md. Each function yields the ways in which a history breaks one. */
+import { MINUTE } from '../cluster.ts';
+import type { Drawn } from './draw.ts';
+import type { Finding } from './exceptions.ts';
+import type { Entry, History } from './history.ts';
+import { CALLS } from './network.ts';
+
+/** @param twin the same run without its passing disturbances, if it had no others */
+export type RunPromise = (history: History, drawn: Drawn, twin?: History) => Iterable<Finding>;
+
+const READY_TIMEOUT_MS = 10 * MINUTE;
+/** How long a pod has to show each failure before a run must have noticed it. */
+const NOTICED_MS = {
+  CrashLoopBackOff: 0,
+  ImagePullBackOff: 90_000,
+  ContainerCreating: READY_TIMEOUT_MS,
+  unready: READY_TIMEOUT_MS,
+  rejected: Infinity,
+};
+
+export function kindOf({ apps }: Drawn, name: string): string {
+  return name === 'job' ? 'Job' : (apps[name]?.[2]?.kind ?? 'Deployment');
+}
+
+export function isGivenUp(history: History): boolean {
+  return history.all('command').some(({ name }) => name === 'abort' || name === 'rollback');
+}
+
+function* gates(history: History, { by }: Drawn): Iterable<Finding> {
+  for (const closed of history.all('closed')) {
+    const { gate, underWay } = closed;
+    const opening = history
+      .after(closed)
+      .all('opened', 'command', 'run')
+      .find((each) =>
+        each.is === 'opened' ? each.gate === gate : gate === 'pause' && !(each.is === 'run' && each.isBack),
+      );
+    for (const begin of history.before(opening).after(closed).all('begin')) {
+      // A batch that had passed the gates at that very moment is under way, although its journal did not say so yet.
+      const [first] = history.after(closed).all('batch');
+      const passed = first?.at - closed.at < 10 ? first.apps : [];
+      if ([...underWay, ...passed].includes(begin.app)) continue;
+      const past = history.before(begin);
+      const mends =
+        past.has('split') && CALLS.flat().includes(begin.app) && begin.at - closed.at < 60 * MINUTE;
+      yield [
+        `a move begins after the ${gate}`,
+        {
+          overtime: by === 'agent' && gate === 'window' && mends,
+          rollback: by !== 'agent' && past.isBack && gate !== 'pause',
+        },
+      ];
+    }
+  }
+}
+
+function* serves(history: History, drawn: Drawn): Iterable<Finding> {
+  for (const gone of history
+    .all('gone')
+    .filter(({ isLoss, app }) => isLoss && kindOf(drawn, app) === 'Deployment')) {
+    const isOfOthers = history
+      .before(gone)
+      .all('change')
+      .some(({ change, app, at }) => (change === 'rollout' ? app === gone.app : at === gone.at));
+    if (!isOfOthers || history.all('stop').some(({ uid }) => uid === gone.uid))
+      yield ['a needed Ready pod is removed', { evictsRest: drawn.by === 'evict-rest' }];
+  }
+}
+
+function* restartsOnce(history: History, drawn: Drawn): Iterable<Finding> {
+  for (const stop of history.all('stop').filter(({ app }) => kindOf(drawn, app) === 'StatefulSet')) {
+    const past = history.before(stop);
+    const earlier = past
+      .since('run')
+      .all('stop')
+      .filter(({ pod }) => pod === stop.pod);
+    if (earlier.length === 0) continue;
+    const failures = past
+      .after(earlier[0])
+      .failedStarts.filter(({ pod, failure }) => pod === stop.pod && failure !== 'unready');
+    const isOwn = failures.some(({ uid }) => uid === stop.uid);
+    const isLost = past.all('died').some(({ node }) => node === stop.node) || stop.node === '';
+    const isAskedAgain = failures.length > 0 && past.after(earlier.at(-1)).has('command');
+    yield [
+      `a pod is stopped again ${stop.isNeeded ? 'while it serves' : 'while it starts'}`,
+      {
+        failedSuccessor: (isOwn && earlier.at(-1)?.isNeeded) || isLost || isAskedAgain,
+        givenUp: isGivenUp(past) && !stop.hasStarted,
+        evictsRest: drawn.by === 'evict-rest' && failures.length > 0,
+      },
+    ];
+  }
+}
+
+/** When a client must have seen that one of the run's new pods has failed. Infinite if the pod went earlier. */
+function noticedAt(history: History, drawn: Drawn, start: Entry<'placed'>): number {
+  const { failure = 'rejected', uid, pod, app, isSteered } = start;
+  const isRestart = history
+    .before(start)
+    .all('stop')
+    .some((each) => each.pod === pod);
+  const isProbed = failure === 'unready' || (failure === 'ContainerCreating' && !isRestart);
+  const at =
+    start.at + Math.max(NOTICED_MS[failure], isProbed ? (drawn.traits?.[app]?.probeMin ?? 0) * MINUTE : 0);
+  const end = history
+    .after(start)
+    .all('gone', 'exit')
+    .find((each) => each.is === 'exit' || each.uid === uid);
+  return (isSteered || isRestart) && at <= (end?.at ?? Infinity) ? at : Infinity;
+}
+
+function* avoidsFault(history: History, drawn: Drawn): Iterable<Finding> {
+  for (const stop of history.all('stop').filter(({ isNeeded }) => isNeeded)) {
+    const past = history.before(stop).since('command');
+    const warning = past.failedStarts.findLast(
+      (start) =>
+        noticedAt(history, drawn, start) < stop.at ||
+        (noticedAt(history, drawn, start) === stop.at && past.after(start).has('batch')),
+    );
+    const successor = history
+      .after(stop)
+      .all('placed')
+      .find(({ app }) => app === stop.app);
+    if (warning === undefined || successor?.failure === undefined) continue;
+    const later = past.after(warning);
+    const evidence = later
+      .all('placed')
+      .some(
+        ({ node, uid }) => node === successor.node && later.all('ready').some((each) => each.uid === uid),
+      );
+    yield [
+      `a serving pod is stopped into a known fault, in ${later.has('run') ? 'the next' : 'the same'} run`,
+      { evictsRest: drawn.by === 'evict-rest', evidence },
+    ];
+  }
+}
+
+function* sendsBack(history: History, drawn: Drawn): Iterable<Finding> {
+  for (const start of history.failedStarts.filter(({ failure }) => failure !== 'unready')) {
+    const stop = history
+      .before(start)
+      .all('stop')
+      .findLast(({ pod }) => pod === start.pod);
+    if (!stop?.isNeeded || stop.node === start.node) continue;
+    const later = history.after(start);
+    const over = later
+      .all('gone', 'ready', 'rest')
+      .find((each) => each.is === 'rest' || each.uid === start.uid);
+    const deadline = start.at + READY_TIMEOUT_MS + 3 * MINUTE;
+    const exit = later.before(over).last('exit');
+    if (over === undefined || (!exit && over.at <= deadline)) continue;
+    const past = history.before(over);
+    yield [
+      exit ? 'a restarted pod is left down' : 'a restarted pod waits too long',
+      {
+        evictsRest: drawn.by === 'evict-rest',
+        noClient: past.after(stop).has('signal') || /--timeout is up/.test(exit?.said ?? ''),
+        noWayBack: past
+          .all('died', 'notice', 'change')
+          .some(
+            (each) =>
+              [stop.node, start.node].includes(each.node) &&
+              (each.is !== 'change' || each.change === 'lost-node'),
+          ),
+      },
+    ];
+  }
+}
+
+export function outcomeOf(history: History): { inUse: string; restarts: number; code: unknown } {
+  const { untilRest } = history;
+  return {
+    inUse: history.last('rest')?.inUse ?? '',
+    restarts: untilRest.all('begin').filter(({ way }) => way === 'restart').length,
+    code: untilRest.last('exit')?.code,
+  };
+}
+
+function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Finding> {
+  if (twin === undefined) return;
+  const { by, windowMin = 0, settings, sweeper, sequelS = 0 } = drawn;
+  if (by === 'agent' && (windowMin > 0 || history.has('closed'))) {
+    const hasTime =
+      windowMin >= 15 && !settings.latencyIn && history.all('closed').every(({ gate }) => gate === 'window');
+    if (hasTime && twin.has('run') && !history.has('run')) yield ['the agent never begins'];
+    return;
+  }
+  const [is, was] = [history, twin].map(outcomeOf);
+  const unless = {
+    abandoned: by === 'agent' && sweeper && history.has('signal') && sequelS > 90,
+    drainTimeout:
+      by === 'evict-rest' &&
+      history.all('exit').some(({ said }) => /for --timeout|--timeout is up/.test(said)),
+  };
+  if (is.restarts > was.restarts) yield ['more pods restart', unless];
+  if (is.inUse.length > was.inUse.length && was.code === 0 && (is.code !== 0 || by === 'agent'))
+    yield ['fewer nodes are emptied', unless];
+  if (was.code === 0 && is.code === 1) yield ['the run fails', unless];
+}
+
+function* finishes(history: History, drawn: Drawn): Iterable<Finding> {
+  const { by, settings, windowMin, drained = [], apps } = drawn;
+  const { untilRest } = history;
+  for (const { name } of history.all('hangs'))
+    yield [`${name} hangs`, { drainWaits: by !== 'apply' && name === 'resume' && history.isTroubled }];
+  if (history.last('end')?.hasRun || history.since('rest').last('exit')?.code) yield ['abort fails'];
+  for (const signal of history.all('signal'))
+    if (history.after(signal).all('exit')[0].at - signal.at > 25_000)
+      yield [`${signal.name} does not stop the client in time`];
+  const exit = untilRest.last('exit');
+  const { isShort, savedPercent = 0 } = history.last('planned') ?? {};
+  if (by === 'agent' && exit?.hasRun)
+    yield ['the agent does not end its run', { agentHolds: history.has('closed', 'died') }];
+  if (untilRest.isTroubled || exit === undefined || isShort || isGivenUp(untilRest)) return;
+  if (
+    by === 'agent' &&
+    savedPercent > 10 &&
+    settings.reserve &&
+    !windowMin &&
+    !history.has('begin', 'closed', 'signal')
+  )
+    yield ['the agent is idle'];
+  if (exit.code !== 1) return;
+  const left = Object.keys(apps).filter((name) => exit.placed[name].some((node) => drained.includes(node)));
+  const isLate = /--timeout is up/.test(exit.said);
+  yield [
+    'an undisturbed run fails',
+    {
+      drainRefuses:
+        by === 'drain' && !untilRest.since('command').has('run') && /Cannot drain/.test(exit.said),
+      drainExclusion:
+        by === 'evict-rest' && left.some((name) => settings.excludeWorkloads?.includes(`shop/${name}`)),
+      drainBudgets: by === 'evict-rest' && isLate && left.some((name) => apps[name][2]?.hasBudget),
+    },
+  ];
+}
+
+function* tellsTruth(history: History): Iterable<Finding> {
+  const { empties = [] } = history.last('planned') ?? {};
+  for (const { name, code, said, placed, cordoned, hasRun } of history.all('exit')) {
+    if (code === 'crash') yield [`${name} crashes`];
+    if (name === 'agent') continue;
+    const inUse = Object.values(placed).flat();
+    const named = /^Empty and cordoned.*: (.*)/m.exec(said)?.[1].split(', ') ?? [];
+    if (named.some((node) => inUse.includes(node) || !cordoned.includes(node)))
+      yield ['a node is called empty and cordoned, and is not'];
+    if (code !== 0 || name === 'abort' || name === 'rollback' || /End the run with/.test(said)) continue;
+    if (hasRun || empties.some((node) => inUse.includes(node))) yield ['an unfinished run exits with 0'];
+  }
+}
+
+function* cleansUp(history: History, { sweeper = 'standby' }: Drawn): Iterable<Finding> {
+  const { marks = [], copies = 0 } = history.last('end') ?? {};
+  for (const mark of [...marks, ...(copies > 0 ? ['copy'] : [])]) yield [`a ${mark} remains`];
+  for (const exit of history.all('exit'))
+    if (sweeper === 'standby' && exit.copies > 0 && history.before(exit).last('signal')?.name !== 'kill')
+      yield ['a client leaves a copy without a controller'];
+}
+
+export const PROMISES: Record<string, RunPromise> = {
+  gates,
+  serves,
+  restartsOnce,
+  avoidsFault,
+  sendsBack,
+  passes,
+  finishes,
+  tellsTruth,
+  cleansUp,
+};

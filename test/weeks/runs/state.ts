@@ -1,0 +1,114 @@
+/** Reads the state of a modelled cluster from its pods and nodes. */
+import { gunzipSync } from 'node:zlib';
+import type { ConfigMap, Pod } from 'kubernetes-types/core/v1';
+import type { Plan } from '../../../src/model/plan.ts';
+import { appOf } from '../cluster.ts';
+import type { Scene } from '../rules/scene.ts';
+import { MILLICORES } from './draw.ts';
+import { CALLS } from './network.ts';
+
+/** The nodes of each workload's pods. */
+export type Placement = Readonly<Record<string, readonly string[]>>;
+
+export interface State {
+  readonly placed: Placement;
+  /** The share of each of `CALLS` that crosses zones. */
+  readonly crossing: readonly number[];
+  readonly hasRun: boolean;
+  readonly nodes: string;
+  readonly inUse: string;
+  readonly cordoned: string;
+  readonly copies: number;
+  /** Whether the pods of failed nodes fit only if a cordoned node stays. */
+  readonly needsCordoned: boolean;
+}
+
+export function isReplacement({ metadata }: Pod): boolean {
+  return metadata?.annotations?.['restow.dev/move'] !== undefined;
+}
+
+export function isCopy({ site }: Scene, pod: Pod): boolean {
+  return (
+    site.cluster.apps.get(appOf(pod))?.kind === 'Deployment' && !pod.metadata?.labels?.['pod-template-hash']
+  );
+}
+
+export function placementOf(scene: Scene): Placement {
+  const hostsOf = (name: string): string[] =>
+    scene.site
+      .podsOf(name)
+      .flatMap((pod) => (isCopy(scene, pod) ? [] : (pod.spec?.nodeName ?? [])))
+      .sort();
+  return Object.fromEntries(Array.from(scene.site.cluster.apps.keys(), (name) => [name, hostsOf(name)]));
+}
+
+export function requestedOn({ site }: Scene, node: string): number {
+  return site.appsOn(node).reduce((sum, name) => sum + (site.cluster.apps.get(name)?.cpu ?? 0), 0);
+}
+
+export function crossingOf(scene: Scene): number[] {
+  const placed = placementOf(scene);
+  const zonesOf = (name: string) =>
+    (placed[name] ?? []).map((node) => scene.site.cluster.machines.get(node)?.zone);
+  return CALLS.map(([from, to]) => {
+    const pairs = zonesOf(from).flatMap((a) => zonesOf(to).map((b) => a !== b));
+    return pairs.filter(Boolean).length / (pairs.length || 1);
+  });
+}
+
+/** Tries every assignment. */
+function allFit([size, ...rest]: readonly number[], free: readonly number[]): boolean {
+  return (
+    size === undefined ||
+    free.some(
+      (left, i) => left >= size && free.indexOf(left) === i && allFit(rest, free.with(i, left - size)),
+    )
+  );
+}
+
+function needsCordoned(scene: Scene): boolean {
+  const { site } = scene;
+  const { cluster } = site;
+  const sizes = cluster.pods
+    .filter(({ spec }) => !spec?.nodeName || cluster.down.has(spec.nodeName))
+    .flatMap((pod) => cluster.apps.get(appOf(pod)) ?? [])
+    .flatMap(({ kind, cpu }) => (kind === 'Pod' ? [] : cpu))
+    .sort((a, b) => b - a);
+  const usable = [...site.nodes()].filter((name) => !cluster.down.has(name));
+  const fitOn = (names: string[]) =>
+    allFit(
+      sizes,
+      names.map((name) => MILLICORES - requestedOn(scene, name)),
+    );
+  return (
+    cluster.down.size > 0 && fitOn(usable) && !fitOn(usable.filter((name) => !site.cordoned.includes(name)))
+  );
+}
+
+/** The workloads on the source nodes of the slot that the journal shows as begun. */
+export function slotUnderWay({ site }: Scene): string[] {
+  const { data } =
+    site.store.all<ConfigMap>('configmaps').find(({ metadata }) => metadata?.name === 'restow-run') ?? {};
+  const { stage, moved, slot } = JSON.parse(data?.['progress'] ?? '{}');
+  const { slots = [] }: Partial<Plan> =
+    data && (stage || moved) ? JSON.parse(`${gunzipSync(Buffer.from(data['commission'], 'base64'))}`) : {};
+  const underWay = (slots[slot]?.moves ?? []).flatMap(({ workload, from }) => [
+    workload.split(/[/#]/)[1],
+    ...site.appsOn(from),
+  ]);
+  return [...new Set(underWay)];
+}
+
+export function stateOf(scene: Scene): State {
+  const { hasRun, inUse, cordoned, cluster } = scene.site;
+  return {
+    placed: placementOf(scene),
+    crossing: crossingOf(scene),
+    hasRun,
+    nodes: scene.site.nodes(),
+    inUse,
+    cordoned,
+    copies: cluster.pods.filter((pod) => isCopy(scene, pod)).length,
+    needsCordoned: needsCordoned(scene),
+  };
+}
