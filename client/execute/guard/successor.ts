@@ -29,6 +29,7 @@ const IDENTITY = [
  * also the last chance to compare the two.
  * @param running the original, or only its name
  * @returns the API server's refusal, or what the pod loses; undefined when it passes, or the caller may not ask
+ * @throws ApiError that may pass, as when a webhook does not answer
  */
 export async function successorRefusal(
   kube: Kube,
@@ -92,7 +93,7 @@ function refusalIn(error: unknown): string | undefined {
   // A webhook without dry-run support cannot be asked.
   if ([404, 409].includes(error.status) || error.message.includes('does not support dry run'))
     return undefined;
-  if (error.isPassing && !error.isWebhookFailure) throw error;
+  if (error.isPassing) throw error;
   return error.message;
 }
 
