@@ -9,6 +9,7 @@ import type { Collected } from '../../cluster/collect.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
 import { controllerOf } from '../observe/pods.ts';
 import type { Services } from '../observe/services.ts';
+import type { RunSlot } from './approval.ts';
 
 /** A kubelet pulls images in bursts of 10. Further pulls fail, and are retried after a back-off. */
 const ARRIVALS_PER_NODE = 10;
@@ -60,6 +61,17 @@ export function batchesOf(
     batch.surged.set(owner, (batch.surged.get(owner) ?? 0) + 1);
   }
   return batches.map((batch) => batch.moves);
+}
+
+/** The slots with the first later moves that need not wait in front; undefined if there are none. */
+export function overtaking(slots: readonly RunSlot[], isDue: (move: Move) => boolean): RunSlot[] | undefined {
+  const moves = slots.find((slot) => slot.moves.some(isDue))?.moves.filter(isDue);
+  if (moves === undefined) return undefined;
+  const rest = slots.map((slot) => ({
+    ...slot,
+    moves: slot.moves.filter((move) => !moves.includes(move)),
+  }));
+  return [{ moves, emptied: [] }, ...rest.filter((slot) => slot.moves.length > 0)];
 }
 
 /** Without a gate, two evicted pods conflict if the scheduler could put one on the other's target. */

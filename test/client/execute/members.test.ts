@@ -8,6 +8,7 @@ import type { Observed } from '../../../client/execute/decide/step.ts';
 import { gatheredByScheduler } from '../../../client/execute/guard/members.ts';
 import { guardRemovals } from '../../../client/execute/guard/removal.ts';
 import type { RunSpec } from '../../../client/execute/journal/journal.ts';
+import { overtaking } from '../../../client/execute/plan/batches.ts';
 import type { Group } from '../../../client/execute/plan/group.ts';
 import { Members } from '../../../client/execute/plan/members.ts';
 import { repair } from '../../../client/execute/plan/repair.ts';
@@ -119,10 +120,9 @@ test('by default, the next member waits a minute, and other moves overtake it', 
   const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: '1970-01-01T00:00:09Z' }];
   const members = new Members(await clusterWith({ ...MOVED, status: { conditions } }), RUN);
   expect(members.dueAt(MOVES[1])).toBe(70_000);
-  expect(members.overtaking(RUN.slots.slice(1), 69_999)?.flatMap(({ moves }) => moves)).toEqual([
-    MOVES[2],
-    MOVES[1],
-  ]);
+  expect(
+    overtaking(RUN.slots.slice(1), (move) => members.dueAt(move) <= 69_999)?.flatMap(({ moves }) => moves),
+  ).toEqual([MOVES[2], MOVES[1]]);
 });
 
 test.each([

@@ -194,7 +194,7 @@ export const CASES: readonly Case[] = [
   fixed(
     'the agent begins a plan that is longer than its window',
     PAIRS,
-    { by: 'agent', limited: [0, 2], windowMin: 15, soakMin: 15 },
+    { by: 'agent', limited: [0, 2], windowMin: 15, soakMin: 20 },
     [2, 0],
   ),
 ];

@@ -1,0 +1,25 @@
+import type { BatchContext } from '../context.ts';
+import { idleNodes } from '../end-run.ts';
+import type { Journal } from '../journal/journal.ts';
+import { nodeNamed } from '../observe/nodes.ts';
+import { approvalOf, movesOf } from '../plan/approval.ts';
+import { isUnneeded } from './emptied-label.ts';
+import { heldNodes } from './held-room.ts';
+
+/**
+ * Nodes that the current slot drains or clears for pending pods, and that no later move needs. Where the scheduler
+ * places a successor, all nodes that are to go are closed, because it is not evicted a second time.
+ */
+export function nodesToCordon({ runSpec, progress, underWay }: Journal, { nodes }: BatchContext): string[] {
+  const approval = approvalOf(runSpec);
+  const rest = runSpec.slots.slice(progress.slot);
+  const targets = new Set(movesOf(rest).map(({ to }) => to));
+  const closing = new Set([...rest.flatMap(({ emptied }) => emptied), ...heldNodes(approval)]);
+  if (!underWay?.groups.some(({ way: method }) => method === 'evict'))
+    return [...closing.intersection(new Set(rest[0].moves.map(({ from }) => from))).difference(targets)];
+  // A cordon would restart Cluster Autoscaler's wait for an unneeded node, which the scheduler avoids anyway.
+  const idle = idleNodes(approval, runSpec.terms ?? {}).filter(
+    (name) => !isUnneeded(nodeNamed(nodes.all, name) ?? {}),
+  );
+  return [...closing.union(new Set(idle)).difference(targets)];
+}
