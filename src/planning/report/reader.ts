@@ -72,6 +72,13 @@ export function forPage(given: Report): Report {
   return { ...report, next: reworded(report.next, next[report.next.action]) };
 }
 
+/** The report on a deployment's plan. Applying its file would bypass the approval. */
+export function forApproval(report: Report): Report {
+  if (report.next.action !== 'apply' && report.next.action !== 'save-plan') return report;
+  const message = 'approve or reject the plan on its page, which says whether it still fits the cluster';
+  return { ...report, next: reworded(report.next, { message, command: '' }) };
+}
+
 export function forAgent(given: Report, mode: 'report' | 'approve' | 'automatic'): Report {
   const report = wordedFor('agent', given);
   const task = {

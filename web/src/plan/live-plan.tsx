@@ -5,7 +5,7 @@ import { MAX_WORK_LIMIT } from '../../../src/model/options.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { htmlReport } from '../../../src/planning/report/html.ts';
 import { markdownReport } from '../../../src/planning/report/markdown.ts';
-import { forPage } from '../../../src/planning/report/reader.ts';
+import { forApproval, forPage } from '../../../src/planning/report/reader.ts';
 import { fetchAsset } from '../api/fetch-asset.ts';
 import { Problem } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
@@ -72,7 +72,8 @@ export function LivePlan({
   const reasons = explanation.data?.reasons;
   const report = useMemo(() => ({ ...forPage(given), reasons }), [given, reasons]);
   // A downloaded report has no controls, so it names the flags.
-  const exported = explanation.data?.isSamePlan ? { ...given, reasons } : given;
+  const worded = summary?.hidesNext ? forApproval(given) : given;
+  const exported = explanation.data?.isSamePlan ? { ...worded, reasons } : worded;
   const explain: PanelExtras['explain'] = ({ name }) => {
     if (workLimit === 0) return <OnMount run={() => setWorkLimit(FIRST_WORK_LIMIT)} />;
     if (explanation.isLoading)

@@ -147,6 +147,7 @@ export function PlanView({
           }
         >
           <Table
+            isStacked
             label="List of moves"
             rows={moves.filter(({ workload, from, to }) => [workload, from, to].some(matches))}
             columns={{
