@@ -1,3 +1,3 @@
 {{- with include "restow.policyApi" . }}
-{{ set ($.Files.Get "generated/gate-policy.yaml" | fromYaml) "apiVersion" . | toYaml }}
+{{ include "restow.labelled" (list $ (set ($.Files.Get "generated/gate-policy.yaml" | fromYaml) "apiVersion" .)) }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- if .Values.monitoring.enabled }}
 {{- $rules := .Files.Get "generated/alerts.yaml" | fromYaml }}
-{{- $_ := set $rules.metadata "labels" .Values.monitoring.labels }}
+{{- $_ := set $rules.metadata "labels" (include "restow.labels" (list $ .Values.monitoring.labels) | fromJson) }}
 {{ toYaml $rules }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -8,7 +8,7 @@ kind: ServiceMonitor
 metadata:
   name: restow
   namespace: {{ .Release.Namespace }}
-  labels: {{ toJson .Values.monitoring.labels }}
+  labels: {{ include "restow.labels" (list $ .Values.monitoring.labels) }}
 spec:
   selector:
     matchLabels: { app.kubernetes.io/part-of: restow }
@@ -19,7 +19,7 @@ kind: ConfigMap
 metadata:
   name: restow-dashboard
   namespace: {{ .Release.Namespace }}
-  labels: {{ toJson (.Values.monitoring.dashboardLabels | default (dict "grafana_dashboard" "1")) }}
+  labels: {{ include "restow.labels" (list $ (.Values.monitoring.dashboardLabels | default (dict "grafana_dashboard" "1"))) }}
 data:
   restow.json: {{ .Files.Get "dashboard.json" | toJson }}
 {{- end }}

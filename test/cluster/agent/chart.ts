@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { parseAllDocuments } from 'yaml';
 import { freePort } from '../../../scripts/dev-server.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { List } from '../api.ts';
@@ -128,6 +129,21 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
       assert.match(await render(), /runAsUser/);
       assert.doesNotMatch(await render('--api-versions', 'security.openshift.io/v1'), /runAsUser|fsGroup/);
     });
+    await check('commonLabels reach every object and pod, and change nothing else', async () => {
+      const values =
+        'image.repository=restow,namespaces={default},server.enabled=true,probe.enabled=true,monitoring.enabled=true';
+      const render = async (more: string) =>
+        parseAllDocuments(await helm(cluster, 'template', 'restow', CHART, '--set', values + more)).flatMap(
+          (each) => each.toJS() ?? [],
+        );
+      const [plain, labelled] = [await render(''), await render(',commonLabels.owner=12345678')];
+      for (const { metadata } of labelled.flatMap((each) => [each, each.spec?.template ?? []].flat())) {
+        assert.equal(metadata.labels.owner, '12345678');
+        delete metadata.labels.owner;
+      }
+      const isStable = ({ kind }: { kind: string }) => kind !== 'Secret';
+      assert.deepEqual(labelled.filter(isStable), plain.filter(isStable));
+    });
     await check(
       'its pods pass the Pod Security Standard "restricted", and an upgrade keeps the token',
       async () => {
@@ -148,7 +164,7 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
         const token = await dataOf(cluster, 'secrets/restow-extender');
         // kwok's pods run nothing, and would only disturb the plans.
         await upgrade(
-          `agent.replicas=0,sweeper.replicas=0,agent.config.service.url=${service.url},agent.config.policy.movesPerSlot=1`,
+          `commonLabels.owner=platform,agent.replicas=0,sweeper.replicas=0,agent.config.service.url=${service.url},agent.config.policy.movesPerSlot=1`,
         );
         assert.deepEqual(await dataOf(cluster, 'secrets/restow-extender'), token);
         await podCount(0);
