@@ -1,15 +1,18 @@
 import { env } from 'cloudflare:workers';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import snapshot from '../../examples/hand/snapshot.json';
 import { keyOf } from './key-of.ts';
 import { startApp } from './start-app.ts';
 
 test('each key has its own limit of requests per minute', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date('2026-01-05T00:00:15Z') });
+  onTestFinished(() => void vi.useRealTimers());
   const [a, b] = [env.LIMITER.getByName('a'), env.LIMITER.getByName('b')];
   const left = [(await a.take(2)).remaining, (await a.take(2)).remaining, (await a.take(2)).remaining];
-  // A new minute may begin in between.
-  expect([left, (await b.take(2)).remaining]).toEqual([left.includes(-1) ? [1, 0, -1] : left, 1]);
-  expect((await a.take(2)).resetSeconds).toBeGreaterThan(0);
+  expect(left).toEqual([1, 0, -1]);
+  expect(await b.take(2)).toMatchObject({ remaining: 1, resetSeconds: 45 });
+  vi.setSystemTime('2026-01-05T00:01:00Z');
+  expect((await a.take(2)).remaining).toBe(1);
 });
 
 test("a key's concurrent solves are limited", async () => {
