@@ -41,6 +41,12 @@ describe('a Deployment that controls other pods', () => {
     pinsOf(objects, given).includes('controls-pods');
   const app = deployment('app', ['n1']);
 
+  test('stays while one of its pods controls a running pod', () => {
+    const metadata = controller('v1', 'Pod', 'app-0');
+    expect(isPinned([...app, task({ metadata })])).toBe(true);
+    expect(isPinned([...app, task({ metadata, status: { phase: 'Succeeded' } })])).toBe(false);
+  });
+
   test('stays, unless its user consents', () => {
     expect(isPinned([...app, task()])).toBe(true);
     expect(isPinned([...app, task()], { unpin: ['controls-pods'] })).toBe(false);

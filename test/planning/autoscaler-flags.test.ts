@@ -31,6 +31,14 @@ test.each([
     false,
   ],
   ['auto-discovery alone', autoscaler('--node-group-auto-discovery=asg:tag=a'), 3, true],
+  [
+    "RKE2's DNS scaler",
+    deployment('dns', ['n2'], {
+      spec: { containers: [{ ...small, image: 'rancher/hardened-cluster-autoscaler:v1.10.2' }] },
+    }).map(prune),
+    3,
+    false,
+  ],
   ['no autoscaler', [], 3, false],
 ])('nodes that go with %s', async (_, objects, count, isUnknown) => {
   const { removed, snapshot } = await advised(list(nodes, apps, objects), { reserve: 'none' });

@@ -235,6 +235,26 @@ export const PROMISED_ROOM: Record<string, Case> = {
     objects: list(north, nodes('w1 w2', { spec: { taints: TAINTS } })),
     verify: (report) => expect(risk(report, 'last-pool-node')).toMatch(/dedicated=ci.*--keep w1/),
   },
+  'a group without a taint that loses its last node is named': {
+    objects: list(north, nodes('w1 w2', { price: '9', labels: { 'eks.amazonaws.com/nodegroup': 'etl' } })),
+    verify: (report) => expect(risk(report, 'last-pool-node')).toMatch(/pool etl loses.*--keep w1/),
+  },
+  "a gateway with a user's taint under node.kubernetes.io is named, without its cordon": {
+    objects: list(
+      north,
+      nodes('w1', {
+        spec: {
+          taints: ['egress', 'unschedulable'].map((name) => ({
+            key: `node.kubernetes.io/${name}`,
+            effect: 'NoSchedule',
+          })),
+        },
+      }),
+      daemon('cni', 'n1 w1', { tolerations: [{ operator: 'Exists' }] }),
+    ),
+    verify: (report) =>
+      expect(risk(report, 'last-pool-node')).toContain('taint node.kubernetes.io/egress loses'),
+  },
   'an HPA that loses much of its range is named': {
     objects: list(nodes(APPS), app('web', 'w1 w2'), hpa('web', 20)),
     verify: (report) =>
