@@ -1,5 +1,6 @@
 import { REMOVABLE } from '../../kubernetes/pins/annotations.ts';
 import { aboutReason, REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
+import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
 import { forbiddenRestarts, isReplicatedOnly, staysAsPrimary } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
@@ -107,17 +108,19 @@ export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
           nodes: alone.map(({ name }) => name).sort(byName),
           monthlyCost: monthlyAmount(sumOfPrices(alone)),
         },
-        remedy:
-          cause === 'recreate'
-            ? restartText(restarts, plan)
-            : cause === 'disruption-budget'
-              ? budgetRemedy(snapshot, workloads)
-              : (CAUSES[cause]?.remedy ?? remedyFor(cause as ReasonCode)),
+        remedy: cause === 'recreate' ? restartText(restarts, plan) : pinRemedy(cause, snapshot, workloads),
         flags: remedy?.flags ?? [],
       };
     },
   );
   return blockers.sort((a, b) => Number(b.monthlyCost) - Number(a.monthlyCost) || byName(a.cause, b.cause));
+}
+
+function pinRemedy(cause: string, snapshot: Snapshot, workloads: Workload[]): string {
+  if (cause === 'disruption-budget') return budgetRemedy(snapshot, workloads);
+  if (cause === 'owner-unknown' && snapshot.warnings?.some(({ code }) => code === 'partial-dump'))
+    return `export the whole cluster with \`${DUMP_COMMAND}\``;
+  return CAUSES[cause]?.remedy ?? remedyFor(cause as ReasonCode);
 }
 
 function restartText(remedy: Remedy, { options }: Plan): string {
