@@ -13,6 +13,7 @@ import { inDocumentOrder } from '../src/model/input/document-order.ts';
 import { ErrorList } from '../src/model/input/error-list.ts';
 import { structureOf } from '../src/model/input/structure.ts';
 import type { InputError, InputErrors } from '../src/model/input-error.ts';
+import { withAlphaInObjective, withFullOptions } from '../src/model/options/alpha.ts';
 import { inherited, withLeftOut } from '../src/model/options/inherit.ts';
 import { nodeSelectorsOf } from '../src/model/options/node-choice.ts';
 import type { Options } from '../src/model/options.ts';
@@ -172,8 +173,10 @@ function converted(objects: ObjectSet, given: Settings, options?: Options): Clus
   }
 }
 
-function requestOf(input: Input, options: Options | undefined): { snapshot: unknown; options: Options } {
-  const request = isRecord(input) && 'snapshot' in input ? input : { snapshot: input, options: {} };
+function requestOf(input: Input, given: Options | undefined): { snapshot: unknown; options: Options } {
+  const options = withAlphaInObjective(given);
+  const request =
+    isRecord(input) && 'snapshot' in input ? withFullOptions(input) : { snapshot: input, options: {} };
   const standing = inherited(request.options ?? {}, options ?? {});
   const asked = copyOf({
     snapshot: request.snapshot as Snapshot,

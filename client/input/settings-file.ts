@@ -32,6 +32,8 @@ export interface Configured {
   readonly configured?: Options;
   /** Which of its settings do not serve the goal of the flags. */
   readonly standing?: Omit<Inherited<unknown>, 'kept'>;
+  /** The name of the settings file, if it has no content. */
+  readonly emptyConfig?: string;
 }
 
 /** The flags' values, completed from the file of `--config`. @throws Failure */
@@ -78,7 +80,14 @@ export function withConfig<Values extends Sources>(values: Values): Values & Sou
   const defaults = Object.fromEntries(Object.entries(flags).filter(([, value]) => value !== undefined));
   // A bare --catalog asks for the file's catalog, and does not replace it.
   const named = values.catalog === '' && { catalog: flags.catalog ?? '' };
-  return { ...defaults, ...values, ...named, configured: options, standing };
+  return {
+    ...defaults,
+    ...values,
+    ...named,
+    configured: options,
+    standing,
+    ...(!document && { emptyConfig: file }),
+  };
 }
 
 /** The options that the flags state. Manifests ask for room. @throws UsageError */

@@ -5,13 +5,15 @@ import { ErrorList } from '../../model/input/error-list.ts';
 import { hasErrors } from '../../model/input/snapshot-errors.ts';
 import { structureOf } from '../../model/input/structure.ts';
 import type { InputErrors } from '../../model/input-error.ts';
+import { withFullOptions } from '../../model/options/alpha.ts';
 
 /** A reader for `readInput` that validates a body by its schema alone. It returns the fields or all errors. */
 export function fieldsOf<Schema extends z.ZodObject | z.ZodDiscriminatedUnion>(
   schema: Schema,
 ): (value: unknown) => z.infer<Schema> | InputErrors {
   const check = structureOf(schema, AMOUNT_RULES);
-  return (value) => {
+  return (given) => {
+    const value = withFullOptions(given);
     const errors = new ErrorList();
     check(value, [], errors);
     return hasErrors([errors]) ? inDocumentOrder(value, '', [errors]) : (value as z.infer<Schema>);

@@ -8,7 +8,6 @@ export function isSimilar(given: string, name: string, maxEdits = 1): boolean {
 
 /** The most similar name, ignoring case, hyphens and underscores. Undefined if none is similar. */
 export function nearestName(given: string, names: readonly string[]): string | undefined {
-  const plain = (text: string): string => text.toLowerCase().replaceAll(/[-_]/g, '');
   const word = plain(given);
   // Two edits turn a short word into an unrelated one.
   const maxEdits = word.length < 8 ? 1 : 2;
@@ -17,6 +16,25 @@ export function nearestName(given: string, names: readonly string[]): string | u
     if (found !== undefined) return found;
   }
   return names.find((name) => isSimilar(word, plain(name), 0));
+}
+
+/** The names that share the most pairs of letters with `given`, for their length, even if none is similar. */
+export function nearestNames(given: string, names: readonly string[], count: number): string[] {
+  const pairsOf = (text: string): Set<string> => {
+    const word = ` ${plain(text.slice(0, 100))}`;
+    return new Set(Array.from(word, (_, i) => word.slice(i, i + 2)));
+  };
+  const own = pairsOf(given);
+  return names
+    .map((name) => ({ name, pairs: pairsOf(name) }))
+    .map(({ name, pairs }) => ({ name, share: own.intersection(pairs).size / (own.size + pairs.size) }))
+    .sort((a, b) => b.share - a.share)
+    .slice(0, count)
+    .map(({ name }) => name);
+}
+
+function plain(text: string): string {
+  return text.toLowerCase().replaceAll(/[-_]/g, '');
 }
 
 /** An edit adds, drops or changes one letter, or swaps two adjacent ones. */

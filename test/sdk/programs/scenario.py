@@ -33,7 +33,8 @@ computed = {
     "workloads": [{"name": "web", "requests": {"cpu": 0.1 * 3}, "replicas": {"a": 1}}],
     "latency": {"pairs": [{"from": "a", "to": "b", "microseconds": 1000 / 3}]},
 }
-rounded = restow.plan(Snapshot.from_dict(computed))
+rounded = restow.plan(Snapshot.from_dict(computed), {"maxSlots": 1}, strategy="ilp", work_limit=90_000)
+assert (rounded.options.strategy, rounded.options.work_limit) == ("ilp", 90_000)
 progress = []
 job_id = restow.create_job(snapshot).id
 restow.wait_for_job(job_id, on_progress=progress.append)

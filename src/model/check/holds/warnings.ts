@@ -87,7 +87,7 @@ export function holdWarnings(after: AfterPlan, holds: Holds, left: Exposure): Wa
   const loose = keysOf(after, looseIn(left));
   if (loose.length === 0 && holds.size === 0) {
     const message =
-      'holdLocations holds nothing: after this plan, no rollout can break a limit or add notable traffic.';
+      'No node affinity is needed, because after this plan no rollout can break a limit or add notable traffic.';
     return [planWarning('idle-option', 'holdLocations', message)];
   }
   const lacksRoom = [...limitedIn(left)].some((w) => holds.get(w)?.strength === 'preferred');

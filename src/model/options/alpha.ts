@@ -1,0 +1,17 @@
+/** Among options, `alpha` is short for a weighted objective. It is spelled out first, so nothing stores the short form. */
+
+/** Takes options that are not validated yet. An `alpha` that contradicts the objective stays, and validation refuses it. */
+export function withAlphaInObjective<Given>(options: Given): Given {
+  if (Object(options).alpha === undefined) return options;
+  const { alpha, objective = { kind: 'weighted' }, ...others } = Object(options);
+  const { kind, alpha: stated = alpha } = Object(objective);
+  if (kind !== 'weighted' || stated !== alpha) return options;
+  return { ...others, objective: { ...objective, alpha } } as Given;
+}
+
+/** The same for the field `options` of a request or settings file. */
+export function withFullOptions<Given>(document: Given): Given {
+  const { options } = Object(document);
+  const full = withAlphaInObjective(options);
+  return full === options ? document : { ...document, options: full };
+}
