@@ -19,7 +19,9 @@ const PAGES = [
   ...['api', 'bill', 'explain', 'make-room', 'multi-cloud', 'other-orchestrators', 'policies', 'usage'].map(
     (name) => `docs/guides/${name}.md`,
   ),
-  ...['network-rules', 'options', 'rules', 'settings', 'snapshot'].map((name) => `docs/reference/${name}.md`),
+  ...['network-rules', 'options', 'plan', 'rules', 'settings', 'snapshot'].map(
+    (name) => `docs/reference/${name}.md`,
+  ),
 ];
 const BLOCK = /^(<!-- not run: .*? -->\n\n)?```sh\n(.*?)^```\n(?:\n```(text|json|yaml)\n(.*?)^```\n)?/dgms;
 
