@@ -9,7 +9,7 @@ import type { Window } from '../between/window.ts';
 import { nextClosing, nextOpening, parseWindow } from '../between/window.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { RunContext } from '../execute/context.ts';
-import type { RunSpec } from '../execute/journal/records.ts';
+import type { Progress, RunSpec } from '../execute/journal/records.ts';
 import { approve } from '../execute/plan/approval.ts';
 import { brokenLimitsNow } from '../execute/plan/broken-limits.ts';
 import { concernedBy, timeToRejoin } from '../execute/plan/limit-moves.ts';
@@ -46,9 +46,10 @@ export async function shortWindow(
   kube: Kube,
   runSpec: RunSpec,
   config: AgentConfig,
+  progress?: Progress,
 ): Promise<Reason | undefined> {
   const windows = windowsOf(config);
-  const needed = windows.length > 0 ? await timeToRejoin(kube, runSpec) : 0;
+  const needed = windows.length > 0 ? await timeToRejoin(kube, runSpec, progress) : 0;
   if (needed === 0) return undefined;
   const now = Date.now();
   const need = `the moves exceed latency limits for about ${durationText(needed)}`;
@@ -61,6 +62,19 @@ export async function shortWindow(
     start = nextOpening(windows, end);
   }
   return { code: 'Window', detail: `${need}, and no maintenance window is that long` };
+}
+
+/** The same for a later slot of a run whose limits hold. */
+export async function shortWindowInRun(
+  context: RunContext,
+  config: AgentConfig,
+): Promise<Reason | undefined> {
+  const { kube, journal } = context;
+  const { slot, moved, isBack } = journal.progress;
+  if (slot === 0 || moved || isBack) return undefined;
+  await journal.loadFacts();
+  const short = await shortWindow(kube, journal.runSpec, config, journal.progress);
+  return short && (await brokenLimitsNow(context)).length === 0 ? short : undefined;
 }
 
 /** The same for a plan that has no run yet. */

@@ -1,3 +1,5 @@
+import { Ledger } from '../agent/ledger.ts';
+import type { Kube } from '../cluster/kube.ts';
 import type { takeOverJournal } from '../execute/executing.ts';
 import { Journal } from '../execute/journal/journal.ts';
 
@@ -10,7 +12,16 @@ export function continuing(takeOver: typeof takeOverJournal): typeof takeOverJou
     const journal = await takeOver(kube, lease);
     await Journal.requestAction(kube, '');
     if (journal.progress.failedStarts === undefined) return journal;
+    if (journal.runSpec.approval?.byAgent) await new Ledger(kube).forgetFailedStarts();
     await journal.write({ failedStarts: undefined });
     return journal;
   };
+}
+
+/** The agent ends a run that has failed, so its restarts usually wait without one. @returns whether they did */
+export async function resumeRestarts(kube: Kube): Promise<boolean> {
+  const ledger = new Ledger(kube);
+  if ((await Journal.read(kube)) || !(await ledger.history()).failedStarts) return false;
+  await ledger.forgetFailedStarts();
+  return true;
 }
