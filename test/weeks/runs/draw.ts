@@ -114,6 +114,39 @@ export interface Drawn extends Layout {
   readonly sequelS?: number;
 }
 
+/** The chance of each feature. */
+const USUAL = {
+  agent: 0.25,
+  goal: 0.5,
+  mixed: 0.4,
+  limits: 0.5,
+  paired: 0.3,
+  sweeper: 0.65,
+  window: 0.3,
+  soak: 0.2,
+  fail: 0.35,
+  gate: 0.35,
+  signal: 0.45,
+  blip: 0.35,
+  change: 0.4,
+  outage: 0.2,
+  atRestart: 0.15,
+};
+const PLAIN = { goal: 0.05, mixed: 0.1, limits: 0.2, change: 0.1, outage: 0.05 };
+/** Each run takes its chances from one of these, so that rare combinations come often. None rules a feature out. */
+const EMPHASES: readonly Partial<Chances>[] = [
+  {},
+  { mixed: 0.9, change: 0.9, fail: 0.1 },
+  { outage: 0.95, goal: 0.1, fail: 0.1, atRestart: 0.3 },
+  { ...PLAIN, fail: 0.95, gate: 0.8, signal: 0.2 },
+  { ...PLAIN, fail: 0.95, gate: 0.1, window: 0.1, agent: 0.4, signal: 0.3 },
+  { ...PLAIN, fail: 0.1, signal: 0.9, blip: 0.6, sweeper: 0.4, atRestart: 0.6 },
+  { ...PLAIN, limits: 0.95, agent: 0.5, gate: 0.5, paired: 0.1 },
+  { ...PLAIN, limits: 0.95, agent: 0.7, paired: 0.8, window: 0.9, soak: 0.8, fail: 0.1 },
+];
+
+type Chances = typeof USUAL;
+
 /** Nodes of several prices and zones, some of them nearly full. */
 function drawMixed({ int, pick, chance }: Random, hasEmpty: boolean): Layout {
   const [names, zones] = [[...'abcdefg'].slice(0, int(4, 7)), int(2, 3)];
@@ -156,9 +189,9 @@ function drawMixed({ int, pick, chance }: Random, hasEmpty: boolean): Layout {
 }
 
 /** Dear nodes whose pods all fit on two cheap ones, which may be in another zone. Such a run has several slots. */
-function drawMigration({ int, pick, chance }: Random): Layout {
+function drawMigration({ int, pick, chance }: Random, chances: Chances): Layout {
   const sources = [...'abcd'].slice(0, int(2, 4));
-  const [zone, arePaired] = [Number(chance(0.5)), chance(0.3)];
+  const [zone, arePaired] = [Number(chance(chances.limits)), chance(chances.paired)];
   const apps: Apps = { log: ['xy', 100, PINNED] };
   for (const [i, name] of SERVICES.slice(0, arePaired ? 4 : int(2, 5)).entries()) {
     const hosts = arePaired ? sources[i >> 1] : pick(sources) + (chance(0.3) ? pick(sources) : '');
@@ -175,28 +208,28 @@ function drawTraits({ pick, chance }: Random): Traits {
   const hasService = chance(0.6);
   if (chance(0.03)) return { hasService, hasInit: true, startS: 720, probeMin: 30 };
   const startS = pick([undefined, 5, 20, 20, 45, 90, 110, 240]);
-  return { hasService, startS, probeMin: pick([undefined, undefined, undefined, 20, 30]) };
+  return { hasService, startS, probeMin: pick([undefined, 15, 20]) };
 }
 
 function drawEvents(
   { int, pick, chance }: Random,
+  chances: Chances,
   by: Drawn['by'],
   services: string[],
   { apps, nodes }: Layout,
 ): Disturbance[] {
-  const during = (): { at: Moment; afterS: number } =>
-    chance(0.3)
-      ? { at: `write ${int(3, 30)}`, afterS: 0 }
-      : {
-          at: pick(['pod 1', 'pod 1', 'pod 2', 'pod 2', 'pod 3', 'pod 4', 'restart 1', 'restart 1', 'split']),
-          afterS: pick([0, 1, 1, 3, 10, 30, 80]),
-        };
+  const during = (): { at: Moment; afterS: number } => {
+    const afterS = pick([0, 1, 1, 3, 3, 10, 30, 80]);
+    if (chance(chances.atRestart)) return { at: 'restart 1', afterS };
+    if (chance(0.3)) return { at: `write ${int(3, 40)}`, afterS: 0 };
+    return { at: chance(0.4 * chances.limits) ? 'split' : `pod ${pick([1, 1, 2, 2, 3, 4])}`, afterS };
+  };
   const when = (share: number, ...steps: Moment[]) => (chance(share) ? { at: pick(steps) } : during());
   const lasting = (share: number, longestS: number) => (chance(share) ? undefined : int(30, longestS));
   const gates = { agent: ['switch', 'switch', 'pause'], apply: ['pause', 'pause', 'health'] } as const;
   const all: [share: number, event: Disturbance][] = [
     [
-      0.4,
+      chances.fail,
       {
         ...when(0.6, 'start'),
         do: 'fail',
@@ -207,7 +240,7 @@ function drawEvents(
       },
     ],
     [
-      0.35,
+      chances.gate,
       {
         ...during(),
         do: by === 'agent' || by === 'apply' ? pick(gates[by]) : 'pause',
@@ -215,7 +248,7 @@ function drawEvents(
       },
     ],
     [
-      0.45,
+      chances.signal,
       {
         ...during(),
         do: 'signal',
@@ -225,7 +258,7 @@ function drawEvents(
       },
     ],
     [
-      0.35,
+      chances.blip,
       {
         ...when(0.25, 'start'),
         do: 'blip',
@@ -234,7 +267,7 @@ function drawEvents(
       },
     ],
     [
-      0.3,
+      chances.change,
       {
         ...when(0.5, 'start', 'stopped'),
         do: 'change',
@@ -244,7 +277,7 @@ function drawEvents(
       },
     ],
     [
-      0.18,
+      chances.outage,
       {
         ...when(0.3, 'plan', 'start', 'stopped'),
         do: 'outage',
@@ -265,14 +298,17 @@ export function drawRun(seed: number): Drawn {
   const { int, pick, chance, shuffled } = draws;
   const maybe = <Value>(share: number, value: Value): Value | undefined =>
     chance(share) ? value : undefined;
-  const by = pick(['apply', 'apply', 'apply', 'apply', 'agent', 'agent', 'drain', 'evict-rest'] as const);
+  const chances = { ...USUAL, ...pick(EMPHASES) };
+  const by = chance(chances.agent)
+    ? 'agent'
+    : pick(['apply', 'apply', 'apply', 'apply', 'apply', 'drain', 'evict-rest'] as const);
   const goal = maybe(
-    by === 'apply' ? 0.35 : 0,
+    by === 'apply' ? chances.goal : 0,
     pick(['evacuate', 'rebalance', 'make-room', 'hybrid'] as const),
   );
-  const layout = chance(goal ? 0.8 : 0.3)
+  const layout = chance(goal ? 0.8 : chances.mixed)
     ? drawMixed(draws, goal !== 'make-room' && chance(0.4))
-    : drawMigration(draws);
+    : drawMigration(draws, chances);
   const { nodes, apps } = layout;
   const services = SERVICES.filter((name) => name in apps);
   const used = new Set(Object.values(apps).flatMap(([hosts]) => [...hosts.replaceAll(/[xy]/g, '')]));
@@ -290,21 +326,23 @@ export function drawRun(seed: number): Drawn {
       ...maybe(0.35, { latencyIn: 'end' as const }),
       ...maybe(0.15, { headroom: { cpu: '25%' } }),
       ...maybe(0.1, { excludeWorkloads: [`shop/${pick(services)}`] }),
-      ...maybe(0.2, { excludeNodes: ['y' in nodes ? 'y' : pick(others)] }),
+      ...maybe(0.3 * chances.mixed, { excludeNodes: ['y' in nodes ? 'y' : pick(others)] }),
       ...maybe(0.1, { maxMoves: int(2, 6) }),
-      ...(maybe(0.75, { allowRecreate: true }) ?? maybe(0.6, { restarts: 'replicated' })),
-      ...maybe(0.75, { reserve: 'none' }),
+      ...(maybe(0.85, { allowRecreate: true }) ?? maybe(0.6, { restarts: 'replicated' })),
+      ...maybe(0.8, { reserve: 'none' }),
       ...maybe(0.15, { replicasPerSlot: 2 }),
       ...maybe(0.35, { nodesPerSlot: pick([2, 2, '100%']) }),
     },
-    limited: pick([[], [], [0], [0, 1], [0, 2]]).filter((i) => CALLS[i].every((name) => name in apps)),
+    limited: (chance(chances.limits) ? pick([[0], [0, 1], [0, 2], [0, 2]]) : []).filter((i) =>
+      CALLS[i].every((name) => name in apps),
+    ),
     removes: chance(goal ? 0 : 0.3 * isPaced),
-    sweeper: pick([undefined, undefined, 'standby', 'elected', 'gates', 'gates']),
-    windowMin: maybe(0.35 * isPaced, pick([2, 5, 15, 15])),
-    soakMin: maybe(0.3 * isPaced, pick([2, 15])),
-    stop: maybe(by === 'apply' ? 0.3 : 0, pick(['--slots=1', '--commit'] as const)),
+    sweeper: maybe(chances.sweeper, pick(['standby', 'elected', 'gates', 'gates'] as const)),
+    windowMin: maybe(chances.window * isPaced, pick([2, 5, 15, 15])),
+    soakMin: maybe(chances.soak * isPaced, pick([2, 17])),
+    stop: maybe(by === 'apply' ? 0.2 : 0, pick(['--slots=1', '--commit'] as const)),
     timeoutS: by === 'evict-rest' ? pick([120, 300, 900, 1800]) : 1800,
-    events: drawEvents(draws, by, services, layout),
+    events: drawEvents(draws, chances, by, services, layout),
     sequel: pick([
       'resume',
       'resume',
