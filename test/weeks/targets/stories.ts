@@ -69,6 +69,11 @@ export const TARGET_STORIES: readonly {
     check: isMet,
   },
   {
+    name: 'under the default policy, a target that a first run only brings closer is met after the cooldown',
+    scenario: { ...slowZoneByDefault(8), hours: 1.5 },
+    check: (day) => isMet(day, 75),
+  },
+  {
     name: 'an unreachable target moves nothing where links are below the floor',
     scenario: { ...unreachable(1, LINKS.belowFloor), hours: 1 },
     check: (day) => rests(day, 0, /below-floor/),
