@@ -30,7 +30,7 @@ export const signIns: Cases = {
     await button(page, 'Continue with company').waitFor();
     await audit(page, 'sign-in');
     await signInAs(page, 'ann');
-    await button(page, 'Approve 2 moves').click();
+    await button(page, 'Approve').click();
     await see(region(page, 'Decision'), /Approved/);
     assert.equal(page.url(), link);
     assert.partialDeepStrictEqual((await call('GET', 'audit-entries')).items, [

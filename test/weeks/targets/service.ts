@@ -14,7 +14,7 @@ import { createSolver } from '../../../src/platform/solver.ts';
 import { createEngine } from '../../../src/solver/highs.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';
 import { takeDue } from '../../../src/store/due-jobs.ts';
-import { withClockStopped } from '../agent.ts';
+import { clock, withClockStopped } from '../agent.ts';
 
 export const SERVICE = { url: 'http://localhost', deployment: 'cluster' };
 export const PROMETHEUS = 'http://prometheus.invalid';
@@ -100,12 +100,22 @@ export class SimulatedService {
     const { status, text } = await this.#answer(url, { ...init, headers, signal: null });
     if (url.endsWith('/observations')) this.triggered.add(JSON.parse(text).plan);
     if (init.method === 'POST') this.#endPoll?.();
-    // A long poll lasts until the next write.
-    if (waits && JSON.parse(text).items?.length === 0)
-      await new Promise<void>((resolve) => {
-        this.#endPoll = resolve;
-      });
+    if (waits && JSON.parse(text).items?.length === 0) await this.#poll(init.signal);
     return new Response(text || null, { status });
+  }
+
+  /** A long poll lasts until the next write. A killed agent has lost its timers, and must not wake. */
+  #poll(signal: RequestInit['signal']): Promise<void> {
+    return new Promise((resolve) => {
+      const life = setTimeout(resolve, Infinity);
+      const end = (): void => {
+        if (clock.isSet(life)) resolve();
+        clearTimeout(life);
+      };
+      this.#endPoll = end;
+      // The request's time-out runs on the real clock.
+      signal?.addEventListener('abort', () => signal.reason.name === 'TimeoutError' || end());
+    });
   }
 
   /** The jobs that a request starts end before it does. */
