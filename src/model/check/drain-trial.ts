@@ -7,6 +7,7 @@ import { billedNodes } from '../options/node-choice.ts';
 import { withoutPlaceholders } from '../options/placeholders.ts';
 import { type Options, resolveOptions } from '../options.ts';
 import type { Move } from '../plan.ts';
+import { peakedResources } from '../replicas/peaks.ts';
 import { emptiableNodes } from '../replicas/placement.ts';
 import { majorityLimit } from '../replicas/replicated-groups.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -24,6 +25,8 @@ export interface DrainTrial {
   readonly moves: readonly Move[];
   /** What their placement breaks. */
   readonly violations: readonly Violation[];
+  /** Whether memory is so short that a repair's trial gives up a spread. It then does not show that the reserve can be kept. */
+  readonly isInconclusive: boolean;
 }
 
 interface Leaving extends NewPod {
@@ -94,7 +97,16 @@ export function tryDrain(given: Snapshot, { openable: _, ...chosen }: Options): 
     spread.count(pod.workload, node ?? pod.from, 1);
   }
   const { violations } = checkPlan(snapshot, options, { slots: [{ moves }] });
-  return { unplaced, moves, violations: violations.filter(({ rule }) => OF_OUTCOME.includes(rule)) };
+  const isInconclusive =
+    Boolean(options.repair) &&
+    peakedResources(given.workloads).includes('memory') &&
+    violations.some(({ rule }) => rule === 'keep-spread');
+  return {
+    unplaced,
+    moves,
+    isInconclusive,
+    violations: violations.filter(({ rule }) => OF_OUTCOME.includes(rule)),
+  };
 }
 
 /** What `repair` must fix: replicas as `workload node`, and nodes over their capacity or peak. */
