@@ -1,15 +1,23 @@
 import { billOf } from '../../src/model/bill/statement.ts';
+import { money } from '../../src/model/decimal.ts';
 import { keepsAllNodes } from '../../src/model/options/goals.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../src/model/options/restarts.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
+import { savedPercent } from '../../src/model/score.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import { disruption, perMonth } from '../../src/planning/report/wording.ts';
+import { disruption, perMonth, signedMoney } from '../../src/planning/report/wording.ts';
 import { ofMoved } from '../../src/planning/unprotected.ts';
 import { condensed } from './layout.ts';
 import { textTable } from './text-table.ts';
 
 type Slot = { readonly moves: readonly Move[] };
 export type Caution = { readonly code: string; readonly subject: string; readonly message: string };
+
+/** The nodes that a repair leaves in use, and the saving per hour that remains, if it is known. */
+export interface Shortfall {
+  readonly staying: readonly string[];
+  readonly saved: string | undefined;
+}
 
 /** An evacuation shows no amounts, and has named the settings that it leaves out when it was planned. */
 const NOT_OF_EVACUATION: readonly string[] = [
@@ -30,6 +38,7 @@ export function difference(
   remaining: readonly Slot[] = slots,
   cautions: readonly Caution[] = [],
   evictions = 0,
+  shortfall?: Shortfall,
 ): string {
   const moves = netMoves(remaining.flatMap((slot) => slot.moves));
   // A run may remove empty nodes without a move, and one of them may be meant by a stale name.
@@ -44,11 +53,9 @@ export function difference(
       return [workload, String(some.length), from, to, down > 0 ? String(down) : ''];
     },
   );
-  const emptied = [...new Set(slots.flatMap((slot) => slot.emptied))].filter(
-    (node) => !options?.keep?.nodes.includes(node) || options.drain?.nodes.includes(node),
-  );
-  const { saved, savedPercent } = billOf({ cost, bill });
-  const { currency } = cost;
+  const emptied = [
+    ...new Set(slots.flatMap((slot) => slot.emptied)).difference(new Set(shortfall?.staying)),
+  ].filter((node) => !options?.keep?.nodes.includes(node) || options.drain?.nodes.includes(node));
   const relevant = warnings.filter(
     ({ code, cause = code }) =>
       cause !== 'stale-names' && !(options?.evacuate && NOT_OF_EVACUATION.includes(cause)),
@@ -64,12 +71,25 @@ export function difference(
       ? []
       : [
           emptied.length === 0 ? 'Empties no nodes' : `Empties: ${emptied.join(', ')}`,
-          `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, ${perMonth(saved)} ${currency} per month`,
+          savingLine({ cost, bill, warnings }, shortfall),
         ]),
     ...condensed(cautions).map((text) => `Caution: ${text}`),
     ...condensed(ofMoved(relevant, { placement, slots: remaining })).map((text) => `Warning: ${text}`),
     ...stale,
   ].join('\n')}\n`;
+}
+
+function savingLine(
+  { cost, bill, warnings }: Pick<Plan, 'cost' | 'bill' | 'warnings'>,
+  shortfall?: Shortfall,
+): string {
+  const [planned, { currency }] = [billOf({ cost, bill }), cost];
+  const { saved } = shortfall ?? planned;
+  if (saved === undefined) return `Saves less than the planned ${planned.saved} ${currency} per hour`;
+  const percent = shortfall
+    ? savedPercent(money(planned.before), money(planned.before) - signedMoney(saved))
+    : planned.savedPercent;
+  return `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${percent} %)`}, ${perMonth(saved)} ${currency} per month`;
 }
 
 export function disruptionOf(slots: readonly Slot[], options: RestartOptions = {}): string {

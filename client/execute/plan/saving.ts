@@ -9,7 +9,7 @@ import type { Approval } from './approval.ts';
  * The saving per hour while these nodes are in use, counted as the plan counts it.
  * @returns undefined when the run does not have the plan's prices
  */
-function savingWith({ saving, drain }: Approval, inUse: ReadonlySet<string>): string | undefined {
+export function savingWith({ saving, drain }: Approval, inUse: ReadonlySet<string>): string | undefined {
   if (saving === undefined) return undefined;
   let total = -signedMoney(saving.addedTraffic ?? '0');
   if (saving.prices === undefined)
