@@ -1,6 +1,9 @@
 /** Nodes fail or get a termination notice during a run, and a client stops without a sweeper. */
 
 import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Ended } from '../client.ts';
 import { startClient } from '../client.ts';
@@ -157,6 +160,20 @@ function withMethods(surge: string, restart: string, flags: readonly string[]): 
   ];
 }
 
+const ENDINGS: Record<string, (client: ChildProcess) => Promise<void>> = {
+  async 'a Ctrl-C that npm forwards'(client) {
+    client.kill('SIGINT');
+    await sleep(20);
+    client.kill('SIGINT');
+  },
+  async 'a closed terminal'(client) {
+    // The pipe closes once its reader has ended, so the client's next write fails.
+    client.stderr?.push(null);
+    await once(client.stderr ?? client, 'close');
+    client.kill('SIGHUP');
+  },
+};
+
 export const OUTAGES: readonly Scenario[] = [
   ...withMethods('adopt', 'evict', ['--adopt']),
   ...withMethods('scale', 'recreate', []),
@@ -171,17 +188,19 @@ export const OUTAGES: readonly Scenario[] = [
       assert.deepEqual(await user.cordoned(), []);
     },
   },
-  {
-    name: 'without a sweeper, Ctrl-C withdraws the copies, and resume finishes the run',
-    snapshot: PAIR,
-    async play(user) {
-      const before = await user.names();
-      user.refuse = (_, url) => (url.includes('leases/restow-sweeper') ? 404 : undefined);
-      assertExit(await whileStarting(user, 'java', [], async (client) => client.process.kill('SIGINT')), 1);
-      assert.deepEqual(await user.names(), before);
-      await user.assertOn('a', 'java');
-      assertExit(await user.run(['resume']), 0);
-      await assertWebServes(user);
-    },
-  },
+  ...Object.entries(ENDINGS).map(
+    ([name, end]): Scenario => ({
+      name: `without a sweeper, ${name} withdraws the copies, and resume finishes the run`,
+      snapshot: PAIR,
+      async play(user) {
+        const before = await user.names();
+        user.refuse = (_, url) => (url.includes('leases/restow-sweeper') ? 404 : undefined);
+        assertExit(await whileStarting(user, 'java', [], (client) => end(client.process)), 1);
+        assert.deepEqual(await user.names(), before);
+        await user.assertOn('a', 'java');
+        assertExit(await user.run(['resume']), 0);
+        await assertWebServes(user);
+      },
+    }),
+  ),
 ];

@@ -2,14 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Api, List } from '../api.ts';
 import { Bed } from '../bed.ts';
+import { failingPods } from '../busy/failed-starts.ts';
 import { assertExit, Driver } from '../busy/scenario.ts';
 import type { Cases } from '../cases.ts';
 import { runClient, startClient } from '../client.ts';
-import { sabotage } from '../faults.ts';
 import type { Pod } from '../pods.ts';
 import { until } from '../scene.ts';
-import { FAULT } from '../stages.ts';
 import type { Cluster } from '../start.ts';
+import { startWebhook } from '../webhook.ts';
 import { loseJournal } from './lost-journal.ts';
 import { judged, planFor } from './run.ts';
 import { node } from './scenes.ts';
@@ -119,11 +119,11 @@ const STATEFUL: Snapshot = {
   workloads: [{ name: 'db', requests, replicas: { dear: 1, tiny: 1 }, mode: 'recreate' }],
 };
 
-/** New pods cannot start for a while. */
+/** The successor cannot start. */
 async function goBack(cluster: Cluster): Promise<string[]> {
   const { plan, file } = await planFor(cluster, '--allow-recreate');
   return judged(cluster, { slots: plan.slots, end: 'start', downtime: { 'default/db': 1 } }, async () => {
-    const stop = await sabotage(cluster, { [FAULT.waiting]: 'InvalidImageName' });
+    const stop = await startWebhook(cluster, [failingPods(1)]);
     const applied = await startClient(cluster.restrictedKubeconfig, ['apply', file, '--yes']).ended;
     await stop();
     if (applied.code !== 1 || !applied.stderr.includes('InvalidImageName')) throw new Error(applied.stderr);
