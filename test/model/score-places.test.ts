@@ -6,6 +6,7 @@ import { resolveOptions } from '../../src/model/options.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
 import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { scorePlaces } from '../../src/model/score-places.ts';
+import { OF_RUNNING } from '../../src/model/scores/trials.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import type { Rule } from '../../src/model/violation.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
@@ -65,10 +66,14 @@ test('a node is excluded by the rules that a move to it would break, and priced 
         const move: Move = { workload, replica, from: to, to: target, mode: 'recreate' };
         return check({ slots: [...slots, { moves: [move] }] });
       };
+      const isLost = snapshot.nodes.some(({ name, ready }) => name === to && ready === false);
       const rulesAt = (target: string) => {
-        const found = after(target).violations.filter(
-          ({ rule, slot: at }) => at === slots.length + 1 && !OF_THE_WAY.includes(rule),
-        );
+        const found = after(target)
+          .violations.filter(({ rule, slot: at }) => at === slots.length + 1 && !OF_THE_WAY.includes(rule))
+          .filter(
+            ({ rule, subject }) =>
+              !isLost || !(rule === 'node-not-ready' ? subject === to : OF_RUNNING.includes(rule)),
+          );
         return [
           ...new Set(found.map(({ rule }) => (rule === 'transient-capacity' ? 'node-capacity' : rule))),
         ];
