@@ -1,0 +1,59 @@
+/** Pending pods start before the next failure or rollout, so their places are no part of the room for those. */
+import type { RoomPlace } from '../plan/room.ts';
+import type { Plan } from '../plan.ts';
+import { ownerKey } from '../replicas/owners.ts';
+import { countsOf } from '../replicas/placement.ts';
+import { withPlacedPods } from '../replicas/with-places.ts';
+import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
+import { indexSnapshot } from './indexed-snapshot.ts';
+import { SimulatedScheduler } from './simulated-scheduler.ts';
+import { NOWHERE, withPending } from './would-fit.ts';
+
+/** The conversion lists an owner's pending and lost pods as a workload with this suffix. */
+const PENDING_PART = /\.pending[a-z0-9]*/;
+const ownerOf = (key: string): string => ownerKey(key.replace(PENDING_PART, ''));
+
+/** The cluster once the pods run at their places, without the lost pods that they succeed. */
+export function withPlacesTaken(given: Snapshot, places: RoomPlace[]): Snapshot {
+  const failed = new Set(given.nodes.flatMap(({ name, ready }) => (ready === false ? name : [])));
+  const succeeded = new Set(
+    places.flatMap(({ workload }) => (PENDING_PART.test(workload) ? ownerOf(workload) : [])),
+  );
+  const running = new Set(
+    given.workloads.flatMap((each) =>
+      failed.isSupersetOf(countsOf(each)) ? [] : ownerKey(workloadKey(each)),
+    ),
+  );
+  const workloads = given.workloads.map((each): Workload => {
+    // An owner has one rollout, for which its running part stands if it has one.
+    if (PENDING_PART.test(each.name) && running.has(ownerOf(workloadKey(each))))
+      return { ...each, rolloutPods: 0 };
+    return Array.isArray(each.replicas) && succeeded.has(ownerKey(workloadKey(each)))
+      ? { ...each, replicas: each.replicas.filter(({ node }) => !failed.has(node)) }
+      : each;
+  });
+  return withPlacedPods({ ...given, workloads }, { room: { places, nodes: [], unplaced: [] } }).snapshot;
+}
+
+/** Where the same pods would start without the plan: at their places if those are free, or else on the emptiest node. */
+export function placesToday(
+  given: Snapshot,
+  { drain }: Plan['options'],
+  places: readonly RoomPlace[],
+): RoomPlace[] {
+  const indexed = indexSnapshot(withPending(given));
+  const { nodes, workloads } = indexed;
+  const closed = new Set([NOWHERE, ...(drain?.nodes ?? [])]);
+  const scheduler = new SimulatedScheduler(indexed, [], (node) => nodes[node].billedWhenEmpty, closed);
+  const pods = places.flatMap((place) => {
+    const workload = indexed.findWorkload(place.workload);
+    return workload === undefined ? [] : { workload, volumes: workloads[workload].volumes, place };
+  });
+  const bound = scheduler.place(pods, ({ place }, targets) => [
+    ...targets.filter((node) => nodes[node].name === place.node),
+    ...targets,
+  ]);
+  return [...bound].flatMap(({ pod, node }) =>
+    node === undefined ? [] : { ...pod.place, node: nodes[node].name },
+  );
+}
