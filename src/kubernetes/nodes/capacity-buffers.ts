@@ -2,6 +2,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { mismatchOf } from '../../model/scheduling/node-selection.ts';
+import type { PlannedPlaces } from '../../model/warnings/future-places.ts';
 import { claimed } from '../groups/node-pool.ts';
 import type { AddOns } from '../input/add-ons.ts';
 import { NO_AMOUNTS, ONE } from '../input/amounts.ts';
@@ -19,6 +20,21 @@ export interface Sources {
   readonly pods: readonly ClusterPod[];
   /** Names of the nodes that host a replica. */
   readonly occupied: ReadonlySet<string>;
+  readonly planned?: PlannedPlaces | undefined;
+}
+
+/**
+ * Ranks nodes for the places of one subject, lowest first. A check or run of a plan keeps the plan's choice, which its
+ * moves leave room for. Next come the nodes that they do not touch.
+ */
+export function plannedRank({ planned, occupied }: Sources, subject: string): (node: string) => number {
+  if (!planned) return () => 0;
+  const own = planned.held.find(([each]) => each === subject)?.[1] ?? [];
+  const [filled, emptied] = [new Set(planned.filled), new Set(planned.emptied)];
+  return (node) => {
+    if (own.includes(node)) return own.indexOf(node) - own.length;
+    return emptied.has(node) || !occupied.has(node) ? 2 : Number(filled.has(node));
+  };
 }
 
 /**
@@ -37,9 +53,15 @@ export function holdBuffers(sources: Sources, overhead: Overhead, warnings: Warn
     const title = `CapacityBuffer ${namespace}/${name}`.slice(0, 300);
     if (pod === undefined) warnings.add('buffer-unknown', title);
     if (pod === undefined) continue;
+    const rank = plannedRank(sources, title);
     const places = nodes
       .map((node) => ({ name: node.name, room: roomFor(pod, node, hosted.get(node.name) ?? []) }))
-      .sort((a, b) => Number(occupied.has(b.name)) - Number(occupied.has(a.name)) || b.room - a.room);
+      .sort(
+        (a, b) =>
+          rank(a.name) - rank(b.name) ||
+          Number(occupied.has(b.name)) - Number(occupied.has(a.name)) ||
+          b.room - a.room,
+      );
     let left = count;
     for (const { name: node, room } of places) {
       const taken = Array.from({ length: Math.min(left, room) }, () => pod);
