@@ -58,7 +58,7 @@ export class Disturbances {
     this.#drawn = drawn;
     this.#history = history;
     this.#server = server;
-    this.#waiting = new Set(drawn.events);
+    this.#waiting = new Set(drawn.events.concat(drawn.approves?.change ?? []));
     this.target = Object.keys(drawn.nodes).findLast((name) => !drawn.drained?.includes(name)) ?? '';
     const { cluster } = scene.site;
     cluster.failureOf = (pod) => this.#start(pod);

@@ -90,6 +90,19 @@ interface Layout {
   readonly apps: Apps;
 }
 
+/** What happens between the agent's first plan and its run, in approve mode. */
+export interface Approves {
+  /** Whether the approval comes before the delay and the changes. */
+  readonly isEarly: boolean;
+  readonly delayDays: number;
+  /** Whether the plan predates the drawn exclusions and limits. */
+  readonly hasNewSettings: boolean;
+  /** Whether a pod that must restart arrives on one of its nodes. */
+  readonly hasNewMember: boolean;
+  readonly change?: Disturbance | undefined;
+  readonly rejects?: 'waiting' | 'running' | undefined;
+}
+
 export interface Drawn extends Layout {
   readonly by: 'apply' | 'agent' | 'drain' | 'evict-rest';
   /** Of the plan for `apply`. By default it saves money. */
@@ -112,6 +125,7 @@ export interface Drawn extends Layout {
   /** What the person does with a run that has stopped, and after how long. An agent is away for as long. */
   readonly sequel?: 'resume' | 'abort' | 'rollback' | 'rollback --slots=1';
   readonly sequelS?: number;
+  readonly approves?: Approves | undefined;
 }
 
 /** The chance of each feature. */
@@ -354,5 +368,19 @@ export function drawRun(seed: number): Drawn {
       'rollback --slots=1',
     ]),
     sequelS: pick([2, 2, 40, 180, 300]),
+    approves: maybe(by === 'agent' ? 0.4 : 0, {
+      isEarly: chance(0.5),
+      delayDays: pick([0, 0, 1, 3, 9]),
+      hasNewSettings: chance(0.5),
+      hasNewMember: chance(0.5),
+      change: maybe<Disturbance>(0.6, {
+        at: 'start',
+        do: 'change',
+        change: pick(CHANGES),
+        app: pick(services),
+        node: pick(Object.keys(nodes)),
+      }),
+      rejects: maybe(0.25, pick(['waiting', 'running'] as const)),
+    }),
   };
 }

@@ -20,6 +20,7 @@ export const EXCEPTIONS = {
   drainExclusion: [MAINTENANCE, 'Stays, so the drain is refused'],
   drainTimeout: [MAINTENANCE, 'all moves share the first half of `--timeout`'],
   agentHolds: [AGENT, 'Any other reason to wait pauses such a run'],
+  rejected: [AGENT, 'even if that leaves a latency limit broken'],
   brokenByOthers: [RUNS, 'A rule that the cluster already breaks may get no worse'],
   pausesOnLimit: [RUNS, 'If it cannot finish, it pauses'],
   repaired: ['guides/apply.md', 'The run may therefore free fewer nodes than planned'],

@@ -42,6 +42,11 @@ interface Facts {
   signal: { name: Signal };
   blip: { of: Blip };
   change: { change: Change; app: string; node: string };
+  /** In approve mode. `restarts` has a workload once for each of its pods that the plan restarts. */
+  approved: { plan: string; empties: readonly string[]; maxMoves: number; restarts: readonly string[] };
+  rejected: { plan: string };
+  claimed: { plan: string };
+  emptied: { node: string };
   died: { node: string };
   notice: { node: string };
   /** The person and the agent have done all that they will. Any run that is left is aborted next. */

@@ -1,5 +1,7 @@
 /** Plays a drawn run, and holds its history against every promise. */
+
 import assert from 'node:assert/strict';
+import { APPROVAL } from '../approvals/promise.ts';
 import type { Drawn } from './draw.ts';
 import type { History } from './history.ts';
 import { playRun } from './play.ts';
@@ -29,7 +31,9 @@ export async function judgeRun(
   const calm = twinOf(drawn, history);
   const twin = calm && (await playRun(calm, () => undefined));
   const [broken, excepted] = [new Set<string>(), new Set<string>()];
-  for (const [name, promise] of history.has('command') ? Object.entries({ ...PROMISES, ...RULES }) : [])
+  for (const [name, promise] of history.has('command')
+    ? Object.entries({ ...PROMISES, ...RULES, ...APPROVAL })
+    : [])
     for (const [how, unless = {}] of promise(history, drawn, twin)) {
       const [exception] = Object.entries(unless).find(([, applies]) => applies) ?? [];
       if (exception) excepted.add(`except ${exception}`);
@@ -37,5 +41,5 @@ export async function judgeRun(
     }
   assert.ok(broken.size === 0, [...broken].join('; '));
   check?.(history);
-  return [history.has('run') ? drawn.by : 'no run', ...excepted].join(', ');
+  return [history.has('run') ? (drawn.approves ? 'approved' : drawn.by) : 'no run', ...excepted].join(', ');
 }

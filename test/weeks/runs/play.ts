@@ -1,4 +1,5 @@
 /** Plays a drawn run with the real commands or the agent, and records its history. It judges nothing. */
+
 import processes from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -14,6 +15,7 @@ import { rollback } from '../../../client/commands/rollback.ts';
 import { Failure } from '../../../client/terminal/failure.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { clock, withClockStopped } from '../agent.ts';
+import { APPROVE_MODE, Approver } from '../approvals/approver.ts';
 import { isUp, MINUTE } from '../cluster.ts';
 import { Site } from '../marks/site.ts';
 import { app } from '../ordinary/apps.ts';
@@ -48,6 +50,7 @@ class Player {
   readonly #server: ApiServer;
   readonly #disturbances: Disturbances;
   readonly #network: object;
+  readonly #approver: Approver | undefined;
   #isActive = false;
 
   constructor(scene: Scene, drawn: Drawn) {
@@ -60,6 +63,7 @@ class Player {
       CALLS.filter((ends) => ends.every((name) => name in drawn.apps)),
       drawn.limited ?? [],
     );
+    this.#approver = drawn.approves && new Approver(scene, drawn.approves, this.history, this.#disturbances);
     this.history.onEntry = (entry) => this.#onEntry(entry);
   }
 
@@ -67,6 +71,7 @@ class Player {
     const [{ site }, { by }] = [this.#scene, this.#drawn];
     const first = await this.#prepare();
     if (first === undefined) return;
+    await this.#approver?.propose((policy) => this.#startAgent(policy, this.#drawn.approves?.hasNewSettings));
     this.#disturbances.reach('start');
     await site.wait(this.history.has('change') ? 5 : 0.25);
     this.#watchMoments();
@@ -90,6 +95,7 @@ class Player {
       `  * ${JSON.stringify({ ...entry, at: undefined, said: undefined, status: undefined })}`,
     );
     const { history } = this;
+    if (entry.is === 'run') this.#approver?.observe();
     if (entry.is !== 'placed' || !history.has('command')) return;
     const placed = history.after(history.all('command')[0]).all('placed');
     this.#disturbances.reach(`pod ${placed.length}`);
@@ -106,6 +112,7 @@ class Player {
     site.watch = () => {
       if (seen === site.store.changes) return;
       seen = site.store.changes;
+      this.#approver?.observe();
       const isSplit = held.some((i) => crossingOf(this.#scene)[i] > 0);
       if (isSplit && !wasSplit) this.history.note('split', {});
       if (isSplit) this.#disturbances.reach('split');
@@ -250,20 +257,33 @@ class Player {
     return ['resume', '--yes', ...(windowMin ? ['--window=00:00-24:00'] : [])];
   }
 
-  async #playAgent(): Promise<void> {
-    const [{ site }, { history }] = [this.#scene, this];
-    const { settings, removes, soakMin, sequelS = 2, events } = this.#drawn;
+  readonly #withNetwork = (config: AgentConfig) => Object.assign(config, { statedNetwork: this.#network });
+
+  /** @param isUnlimited whether to leave out the drawn planning settings and latency limits */
+  #startAgent(more: object, isUnlimited = false): Promise<void> {
+    const { settings, removes, soakMin, approves } = this.#drawn;
     const { restarts, reserve, allowRecreate, nodesPerSlot, ...planning } = settings;
-    const window = this.#openWindow();
     const policy = {
       ...{ restarts, reserve, allowRecreate, nodesPerSlot, surplusFor: '0s', maxUnreadyNodes: '50%' },
-      ...(window && { windows: [window] }),
       ...(soakMin && { soak: `${soakMin}m` }),
+      ...more,
     };
-    const edit = (config: AgentConfig) => Object.assign(config, { statedNetwork: this.#network });
+    const config = {
+      ...(!isUnlimited && { planning }),
+      ...(removes && { emptied: 'karpenter' }),
+      ...(approves && APPROVE_MODE),
+    };
+    return this.#scene.site.startAgent(config, policy, isUnlimited ? undefined : this.#withNetwork);
+  }
+
+  async #playAgent(): Promise<void> {
+    const [{ site }, { history }] = [this.#scene, this];
+    const { sequelS = 2, events } = this.#drawn;
+    const window = this.#openWindow();
     const { length } = site.lines;
     history.note('command', { name: 'agent', ...stateOf(this.#scene) });
-    await site.startAgent({ planning, ...(removes && { emptied: 'karpenter' }) }, policy, edit);
+    await this.#startAgent(window ? { windows: [window] } : {});
+    this.#approver?.attend();
     const [startedAt, reopens] = [clock.now, events.some((event) => event.do === 'switch' && event.forS)];
     const isGone = () => this.#server.isCutOff || !site.agent.isWorking;
     let busyAt = clock.now;
@@ -283,7 +303,7 @@ class Player {
       await this.#noteExit('agent', this.#server.isCutOff ? 'killed' : 0, length);
       this.#disturbances.reach('stopped');
       await site.wait(sequelS / 60);
-      site.agent.restart(edit);
+      site.agent.restart(this.#withNetwork);
       busyAt = clock.now;
     }
     if (!isAtRest()) history.note('hangs', { name: 'agent' });

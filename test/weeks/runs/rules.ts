@@ -11,7 +11,7 @@ function sum(values: readonly number[]): number {
 }
 
 /** Each pod that Restow has moved or evicted, except in a rollback. */
-function touched(history: History, drawn: Drawn): { app: string; node: string; isMove: boolean }[] {
+export function touched(history: History, drawn: Drawn): { app: string; node: string; isMove: boolean }[] {
   const forward = history.before(history.all('run').find(({ isBack }) => isBack));
   const steered = new Set(forward.all('placed').flatMap(({ uid, isSteered }) => (isSteered ? uid : [])));
   return forward
@@ -74,6 +74,7 @@ function* keepsLimits(history: History, { by, settings, limited = [] }: Drawn): 
         {
           ...unless,
           pausesOnLimit: exit.hasRun || exit.name === 'abort',
+          rejected: past.has('rejected'),
           partialRollback: past.isBack && past.isTroubled,
         },
       ];
