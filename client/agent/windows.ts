@@ -71,7 +71,7 @@ export async function shortWindowInRun(
 ): Promise<Reason | undefined> {
   const { kube, journal } = context;
   const { slot, moved, isBack } = journal.progress;
-  if (slot === 0 || moved || isBack) return undefined;
+  if (slot === 0 || moved || isBack || windowsOf(config).length === 0) return undefined;
   await journal.loadFacts();
   const short = await shortWindow(kube, journal.runSpec, config, journal.progress);
   return short && (await brokenLimitsNow(context)).length === 0 ? short : undefined;
