@@ -132,6 +132,8 @@ export class Disturbances {
         break;
       case 'change':
         this.#history.note('change', { change: event.change, app: event.app, node: event.node });
+        // An owner who scales states the whole count, which takes the place of Restow's.
+        if (event.change.startsWith('scale')) this.#server.extra.delete(event.app);
         makeChange(this.#scene, event, this.target);
         break;
       case 'outage':
