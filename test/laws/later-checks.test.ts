@@ -93,7 +93,7 @@ test.each<[string, Record<string, object>, Options?]>([
   ['latency', { cheap: { location: 'y' } }],
   ['peak-usage', { base: { peak: { cpu: 3.9 } } }],
   ['excluded', { dear: { removable: false } }],
-  ['headroom', { base: { requests: { cpu: 2.5 } } }, { headroom: { cpu: 75 } }],
+  ['headroom', { base: { requests: { cpu: 2.5 } } }, { headroom: { cpu: '25%' } }],
   ['reserve', { idle: { allocatable: { cpu: 0.5 } } }, { reserve: { nodeLoss: true } }],
   ['room', { base: { requests: { cpu: 3 } } }, { keepRoom: true }],
   ['minimum-saving', { dear: { pricePerHour: 2 } }, { minimumSaving: { plan: 5 } }],
