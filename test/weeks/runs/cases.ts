@@ -156,6 +156,23 @@ export const CASES: readonly Case[] = [
     ['x', 1],
   ),
   fixed(
+    'a successor that has missed its gate stays',
+    { db: 'a', queue: 'b' },
+    { sweeper: 'gates', events: [{ at: 'eviction', do: 'signal', name: 'SIGINT' }] },
+    ['x', 2],
+  ),
+  fixed(
+    'a successor goes back that failed while no client ran',
+    { db: 'a' },
+    {
+      by: 'agent',
+      sweeper: 'gates',
+      sequelS: 180,
+      events: [fail('x'), { at: 'eviction', do: 'signal', name: 'kill' }],
+    },
+    ['ax', 1],
+  ),
+  fixed(
     'a pod keeps its time between two init containers',
     { db: 'a' },
     { traits: { db: { hasInit: true, startS: 720, probeMin: 30 } } },

@@ -34,8 +34,9 @@ export type StartFailure = (typeof FAILURES)[number];
 export type Blip = 'webhook' | 'api' | 'lost-answer';
 export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'kill';
 
-/** A step of the person, the moment at which a limit first breaks, or the run's nth new pod, restart or write. */
-export type Moment = 'plan' | 'start' | 'stopped' | 'split' | `${'pod' | 'restart' | 'write'} ${number}`;
+/** A step of the person, the first broken limit or eviction, or the run's nth new pod, restart or write. */
+export type Moment =
+  'plan' | 'start' | 'stopped' | 'split' | 'eviction' | `${'pod' | 'restart' | 'write'} ${number}`;
 
 export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
   | {
@@ -234,7 +235,8 @@ function drawEvents(
 ): Disturbance[] {
   const during = (): { at: Moment; afterS: number } => {
     const afterS = pick([0, 1, 1, 3, 3, 10, 30, 80]);
-    if (chance(chances.atRestart)) return { at: 'restart 1', afterS };
+    if (chance(chances.atRestart))
+      return chance(0.3) ? { at: 'eviction', afterS: 0 } : { at: 'restart 1', afterS };
     if (chance(0.3)) return { at: `write ${int(3, 40)}`, afterS: 0 };
     return { at: chance(0.4 * chances.limits) ? 'split' : `pod ${pick([1, 1, 2, 2, 3, 4])}`, afterS };
   };

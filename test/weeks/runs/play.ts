@@ -96,6 +96,7 @@ class Player {
     );
     const { history } = this;
     if (entry.is === 'run') this.#approver?.observe();
+    if (entry.is === 'begin' && entry.way === 'restart') this.#disturbances.reach('eviction');
     if (entry.is !== 'placed' || !history.has('command')) return;
     const placed = history.after(history.all('command')[0]).all('placed');
     this.#disturbances.reach(`pod ${placed.length}`);

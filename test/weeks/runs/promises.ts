@@ -154,7 +154,9 @@ function* sendsBack(history: History, drawn: Drawn): Iterable<Finding> {
       exit ? 'a restarted pod is left down' : 'a restarted pod waits too long',
       {
         evictsRest: drawn.by === 'evict-rest',
-        noClient: past.after(stop).has('signal') || /--timeout is up/.test(exit?.said ?? ''),
+        noClient:
+          (past.after(stop).has('signal') && (over.is !== 'rest' || isGivenUp(past))) ||
+          /--timeout is up/.test(exit?.said ?? ''),
         noWayBack: past
           .all('died', 'notice', 'change')
           .some(
