@@ -77,13 +77,16 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
         const agent = await start();
         const { id } = await service.propose();
         await service.decide(id);
-        await until(
-          'it waits',
-          async () => (await service.plan(id)).reason?.includes('the maintenance window') ?? false,
-        );
+        await until('it waits', async () => {
+          const { waitsFor } = await service.ask<{ waitsFor?: { reason: string } }>(
+            'GET',
+            `/plans/${id}/review`,
+          );
+          return waitsFor?.reason.includes('the maintenance window') ?? false;
+        });
         await service.ask('POST', `/plans/${id}/reject`, {});
         const run = `/api/v1/namespaces/${SYSTEM}/configmaps/restow-run`;
-        await until('its run ends', () =>
+        await until('no run is open', () =>
           cluster.api.get(run).then(
             () => false,
             () => true,
