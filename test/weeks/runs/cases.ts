@@ -102,6 +102,12 @@ export const CASES: readonly Case[] = [
     ['abx', 0],
   ),
   fixed(
+    'a repair brings no other node into a half-done slot after a pause',
+    { web: 'a', api: 'bb' },
+    { events: [PAUSE, { ...fail('api'), at: 'pod 1', afterS: 1 }], sequel: 'abort' },
+    ['abx', 0],
+  ),
+  fixed(
     'a pause survives a restart of the agent',
     TWO,
     { by: 'agent', events: [PAUSE, { at: 'pod 1', afterS: 10, do: 'signal', name: 'kill' }] },
