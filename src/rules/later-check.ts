@@ -4,13 +4,17 @@ import { checkRule } from '../model/check/index.ts';
 import { withCompliance } from '../model/compliance.ts';
 import type { InputErrors } from '../model/input-error.ts';
 import { withExistingNames } from '../model/options/existing.ts';
+import { targetNodes } from '../model/options/in-force.ts';
+import { billedNodes } from '../model/options/node-choice.ts';
 import { withoutPlaceholders } from '../model/options/placeholders.ts';
 import { Options, resolveOptions } from '../model/options.ts';
 import { bindingHolds } from '../model/plan/holds.ts';
 import { isSavedPlan } from '../model/plan/read.ts';
 import type { Plan, PlanClaim } from '../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../model/read-question.ts';
+import { occupiedNodes } from '../model/replicas/placement.ts';
 import { withCrossings } from '../model/scheduling/borders.ts';
+import { nodesToRemove } from '../model/scheduling/removable.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
 import { rebind } from '../planning/rebind.ts';
@@ -48,12 +52,12 @@ export function laterCheck(
   const bound = byName ? [] : boundSlots(plan, current);
   // A plan that matches no replica was applied already, or is for another cluster. The checker then rejects it.
   const slots = (bound.length > 0 ? bound : plan.slots).map(({ moves }) => ({ moves }));
-  const request = requestFor(current, { ...plan, slots }, carried);
+  const request = requestFor(current, { ...plan, slots }, carried, idleSince(plan, current));
   return {
     request,
     verdict(answer) {
       const found = [
-        ...(isSavedPlan(plan) ? forbiddenRemovals(plan as Plan, current) : []),
+        ...(isWhole(plan) ? forbiddenRemovals(plan, current) : []),
         ...(answer.valid ? lossesWithinHolds(request, plan) : []),
       ];
       if (found.length === 0) return answer;
@@ -96,7 +100,23 @@ function lossesWithinHolds({ snapshot, plan }: CheckRequest, whole: PlanClaim): 
   return checkRule('reserve', snapshot, options, { ...plan, holds: { workloads, unprotected: [] } });
 }
 
-function requestFor(current: Snapshot, plan: PlanClaim, carried: Carried): CheckRequest {
+/** The empty nodes that a whole plan neither uses nor removes, such as new ones. They count for its reserve. */
+function idleSince(plan: PlanClaim, current: Snapshot): string[] {
+  if (!isWhole(plan) || !plan.options.reserve) return [];
+  const named = new Set([...nodesToRemove(plan), ...targetNodes(plan), ...(plan.options.drain?.nodes ?? [])]);
+  return [...new Set(billedNodes(current)).difference(occupiedNodes(current)).difference(named)];
+}
+
+function isWhole(plan: PlanClaim): plan is Plan {
+  return isSavedPlan(plan);
+}
+
+function requestFor(
+  current: Snapshot,
+  plan: PlanClaim,
+  carried: Carried,
+  idle: readonly string[] = [],
+): CheckRequest {
   const { compliance: _, ...snapshot } = withCompliance(
     underRules(withCrossings(current, plan.slots), carried),
     carried.rules?.compliance ?? [],
@@ -107,20 +127,21 @@ function requestFor(current: Snapshot, plan: PlanClaim, carried: Carried): Check
     ...(!carried.rules && !snapshot.latency && !current.calls && { keepLatency: false }),
     exclude: exclusionNow(snapshot, plan.options.exclude, carried),
   };
-  return { snapshot, plan: claimed({ ...plan, ...(options && { options }) }, snapshot) };
+  return { snapshot, plan: claimed({ ...plan, ...(options && { options }) }, snapshot, idle) };
 }
 
 /**
  * The plan's moves, with its options resolved for the current snapshot. Its figures are dropped, since they were
  * for another.
  */
-function claimed({ slots, options, reserve, room }: PlanClaim, snapshot: Snapshot): PlanClaim {
+function claimed(plan: PlanClaim, snapshot: Snapshot, idle: readonly string[]): PlanClaim {
+  const { slots, options, reserve, room } = plan;
   const given = Options.safeParse(options).data;
   if (!options || !given) return { slots, ...(options && { options }) };
   const known = new Set(snapshot.nodes.map(({ name }) => name));
   // Spare nodes are kept like any other, whatever they cost today.
   const spare = [...(reserve?.nodes ?? []), ...(room?.nodes ?? [])].map(({ node }) => node);
-  const keep = { nodes: [...(options.keep?.nodes ?? []), ...spare] };
+  const keep = { nodes: [...(options.keep?.nodes ?? []), ...spare, ...idle] };
   return {
     slots,
     ...(reserve && { reserve: { ...reserve, nodes: [] } }),
