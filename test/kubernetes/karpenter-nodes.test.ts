@@ -84,7 +84,12 @@ test.each([
     ['capacity-buffer'],
   ],
   ['a pod that fits beside the others', [ONE, template('3')], ['n1'], ['capacity-buffer']],
-  ['a pod for other nodes', [ONE, template('4', { nodeSelector: { gpu: 'yes' } })], ['n1'], []],
+  [
+    'a pod for other nodes',
+    [ONE, template('4', { nodeSelector: { gpu: 'yes' } })],
+    ['n1'],
+    ['no-future-room'],
+  ],
   ['no pods', [buffer({ podTemplateRef: { name: 'burst' }, replicas: 0 }), template('4')], ['n1'], []],
   ['an unknown template', [ONE], ['n1'], ['buffer-unknown']],
 ])('a capacity buffer for %s', async (_, objects, removed, codes) => {

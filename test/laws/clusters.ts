@@ -89,7 +89,7 @@ export function drawCluster(draw: Random): Cluster {
   if (draw.chance(0.25))
     apps.push({ name: 'new', cpu: draw.pick([1, 3]), on: range(draw.int(1, 2)).map(() => '') });
   const others = range(draw.pick([0, 0, 1, 2, 3])).flatMap((i) =>
-    draw.pick(Object.values(FUTURE_PODS))(`later${i}`, draw.pick([2, 2, 3]), draw.int(1, 2)),
+    draw.pick(Object.values(FUTURE_PODS))(`later${i}`, draw.pick([2, 2, 3, 4, 8]), draw.int(1, 2)),
   );
   return { nodes, apps: apps.filter(({ on }) => on.length > 0), others, isAutoscaled: draw.chance(0.3) };
 }

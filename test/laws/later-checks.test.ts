@@ -160,6 +160,32 @@ test.each(Object.entries(FUTURE_PODS))(
   },
 );
 
+test('a future pod that fitted nowhere does not claim the node that the plan empties', async () => {
+  const question = ofCluster(
+    {
+      nodes: [{ name: 'a' }, { name: 'b' }],
+      apps: [{ name: 'web', cpu: 1, on: [...'ab'] }],
+      others: FUTURE_PODS.cronJob('later', 4),
+    },
+    ONE_BY_ONE,
+  );
+  const { plan, claim, upload, review } = await deploy(question);
+  await claim();
+  await upload(question.after(plan, 1));
+  expect(await review()).toEqual(HOLDS);
+  expect(converted(question.after(plan, 1).objects, assumedBy(plan)).snapshot.nodes).toEqual(
+    converted(question.input.objects).snapshot.nodes,
+  );
+});
+
+test('a new empty node can take the place of a spare', async () => {
+  const { plan, upload, review } = await deploy(ofSnapshot(plain, { reserve: { nodeLoss: true } }));
+  const later = { snapshot: { ...plain, nodes: plain.nodes.with(2, host('fresh', 2)) } };
+  await upload(later);
+  expect(await review()).toEqual(HOLDS);
+  expect((await commandCheck(plan, later)).code).toBe(0);
+});
+
 test('a future pod whose last place the moves would take', async () => {
   const [before, grown] = [2, 4.5].map((cpu) => withFuturePods(FUTURE_PODS.sleeping('later', cpu, 2)));
   await expectRefused(ofCluster(before, ONE_BY_ONE), { objects: dumpOf(grown) }, 'node-capacity');

@@ -25,7 +25,8 @@ export interface Sources {
 
 /**
  * Ranks nodes for the places of one subject, lowest first. A check or run of a plan keeps the plan's choice, which its
- * moves leave room for. Next come the nodes that they do not touch.
+ * moves leave room for. Next come the nodes that they do not touch. Pods that had no place get none from the
+ * room that the moves free, so those nodes rank as infinite.
  */
 export function plannedRank({ planned, occupied }: Sources, subject: string): (node: string) => number {
   if (!planned) return () => 0;
@@ -33,6 +34,7 @@ export function plannedRank({ planned, occupied }: Sources, subject: string): (n
   const [filled, emptied] = [new Set(planned.filled), new Set(planned.emptied)];
   return (node) => {
     if (own.includes(node)) return own.indexOf(node) - own.length;
+    if (planned.unplaced.includes(subject) && emptied.has(node)) return Infinity;
     return emptied.has(node) || !occupied.has(node) ? 2 : Number(filled.has(node));
   };
 }
@@ -55,6 +57,7 @@ export function holdBuffers(sources: Sources, overhead: Overhead, warnings: Warn
     if (pod === undefined) continue;
     const rank = plannedRank(sources, title);
     const places = nodes
+      .filter(({ name }) => rank(name) < Infinity)
       .map((node) => ({ name: node.name, room: roomFor(pod, node, hosted.get(node.name) ?? []) }))
       .sort(
         (a, b) =>
@@ -72,6 +75,7 @@ export function holdBuffers(sources: Sources, overhead: Overhead, warnings: Warn
       holders.add(node);
       warnings.add('capacity-buffer', title, node);
     }
+    if (left > 0) warnings.add('no-future-room', title);
   }
   return holders;
 }
