@@ -33,13 +33,22 @@ function cluster(changes: Record<string, object | 'gone'> = {}): Snapshot {
 }
 const FULL = { c: { allocatable: { cpu: 1 } } };
 
+interface Proposal {
+  repairs?: boolean;
+  options?: object;
+  policy?: object;
+  snapshot?: Snapshot;
+  /** Uploaded during the search. */
+  meanwhile?: Snapshot;
+}
+
 async function propose({
   repairs = true,
   options = {},
-  policy = { automatic: false } as object,
+  policy = { automatic: false },
   snapshot = cluster(),
   meanwhile = snapshot,
-} = {}): Promise<string> {
+}: Proposal = {}): Promise<string> {
   await ask('PUT', '/snapshot', snapshot);
   await ask('PUT', '/agent-limits', { repairs });
   await ask('PUT', '/approval-policy', policy);
