@@ -218,7 +218,7 @@ test('partial dumps are refused or named, with the command for a full one', asyn
     list(big, priced('small', 1), deployment('dns', ['big'], { namespace: 'kube-system' })),
   );
   expect(await restow('plan', system)).toMatchObject({
-    text: expect.stringMatching(/^Nothing to save.*Next: the dump looks partial/),
+    text: expect.stringMatching(/^The saving is unknown.*Next: the dump looks partial/),
     err: expect.stringContaining('remove no node yet. All pods are in the namespace kube-system.'),
   });
   const [added] = deployment('fresh', ['big']);
