@@ -1,5 +1,6 @@
 /** What ends the waits of a run and of the agent: after a failed start, for a webhook, and for a window. */
 import assert from 'node:assert/strict';
+import type { Deployment } from 'kubernetes-types/apps/v1';
 import { ApiError } from '../../../client/cluster/api-error.ts';
 import { apply } from '../../../client/commands/apply.ts';
 import { drain } from '../../../client/commands/drain.ts';
@@ -23,7 +24,49 @@ const ENDS: Record<string, (scene: Scene) => Promise<unknown>> = {
   'an exclusion': ({ site }) => site.startAgent({ planning: { excludeWorkloads: ['shop/api'] } }, POLICY),
 };
 
+/** Makes api a Deployment that moves by restart, and whose pod holds its volume for 12 minutes after its eviction. */
+function stopSlowly({ site }: Scene): void {
+  const { store, cluster } = site;
+  const [put, remove, [original]] = [store.put.bind(store), store.remove.bind(store), site.podsOf('api')];
+  store.put = (object, plural) =>
+    put(
+      object.kind === 'Deployment'
+        ? { ...object, spec: { ...(object as Deployment).spec, strategy: { type: 'Recreate' } } }
+        : object,
+      plural,
+    );
+  for (const each of store.all('deployments')) store.put(each);
+  store.remove = (object, plural) => {
+    if (object.metadata?.uid !== original.metadata?.uid) return remove(object, plural);
+    const deletionTimestamp = new Date(Date.now() + 60 * MINUTE).toISOString();
+    put({ ...original, metadata: { ...original.metadata, deletionTimestamp } });
+    cluster.after(12 * MINUTE, () => remove(original));
+  };
+  // A ReplicaSet replaces a terminating pod at once.
+  Object.defineProperty(cluster, 'pods', {
+    get: () => store.all('pods').filter(({ metadata }) => !metadata?.deletionTimestamp),
+  });
+}
+
 export const WAITS: readonly Story[] = [
+  ...(
+    [
+      [14, 'x', 0],
+      [30, 'a', 1],
+    ] as const
+  ).map(([minutes, node, code]) =>
+    story(
+      `a restart's time counts from the end of its original, with a start after ${minutes} minutes`,
+      { a: [5], x: [1] },
+      { api: SHOP['api'], log: SHOP['log'] },
+      async (scene) => {
+        stopSlowly(scene);
+        scene.site.cluster.startMsOf = () => (scene.at('api') === 'x' ? minutes * MINUTE : undefined);
+        await scene.plan('--allow-recreate');
+        assert.deepEqual([await scene.apply(), scene.at('api')], [code, node]);
+      },
+    ),
+  ),
   ...Object.entries(ENDS).map(([name, end]) =>
     story(`the agent's restarts outwait its back-off, until ${name}`, NODES, SHOP, async (scene) => {
       const { site } = scene;
