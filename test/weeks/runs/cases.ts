@@ -220,4 +220,38 @@ export const CASES: readonly Case[] = [
     { by: 'agent', limited: [0, 2], windowMin: 15, soakMin: 20 },
     [2, 0],
   ),
+  fixed(
+    'a repair keeps the move that only restores a limit',
+    {},
+    {
+      nodes: { a: [4], b: [4, 1], c: [4], d: [2, 1], e: [1], f: [2, 1] },
+      apps: {
+        web: ['ae'],
+        api: ['c'],
+        cart: ['bf'],
+        pay: ['dcb', 500],
+        feed: ['c'],
+        tool: ['b', 500, PINNED],
+      },
+      settings: { latencyIn: 'end', excludeNodes: ['b'] },
+      limited: [0, 2],
+      events: [{ at: 'split', do: 'change', change: 'new-app', app: 'feed', node: 'a' }],
+    },
+    [4, 0, /Repaired the plan/],
+  ),
+  fixed(
+    'a rollback waits for the scale-down of its undo',
+    { web: 'aab' },
+    {
+      sweeper: 'gates',
+      settings: { replicasPerSlot: 1 },
+      nodes: { a: [6], b: [1], x: [1] },
+      sequel: 'rollback',
+      events: [
+        { at: 'pod 2', afterS: 10, do: 'signal', name: 'SIGINT' },
+        { at: 'write 31', do: 'blip', of: 'webhook', forS: 8 },
+      ],
+    },
+    ['abx', 0, /Undone with 1 move/],
+  ),
 ];

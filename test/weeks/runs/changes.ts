@@ -43,7 +43,7 @@ export function makeChange(
     job: () => cluster.apps.set('job', app('job', 1, 500, 64, { kind: 'Job', duration: 360_000 })),
     fill: () => fill(scene, target),
     restart: () => store.remove(site.podsOf(victim)[0]),
-    'new-node': () => scene.addNode('z', [2, 0]),
+    'new-node': () => cluster.machines.has('z') || scene.addNode('z', [2, 0]),
     cordon: () => site.nodes().includes(target) && site.cordon(target),
     flap: () => flap(scene, victim),
     'lost-node': () => {

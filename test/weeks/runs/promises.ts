@@ -26,6 +26,14 @@ export function isGivenUp(history: History): boolean {
   return history.all('command').some(({ name }) => name === 'abort' || name === 'rollback');
 }
 
+/** Whether a command met a fault of the API server as it took a run over. The person then repeats it. */
+export function failsToBegin(history: History, exit: Entry<'exit'>): boolean {
+  const past = history.before(exit);
+  return (
+    exit.code === 1 && past.since('command').has('blip') && exit.at - (past.last('command')?.at ?? 0) < 1000
+  );
+}
+
 function* gates(history: History, { by }: Drawn): Iterable<Finding> {
   for (const closed of history.all('closed')) {
     const { gate, underWay } = closed;
@@ -179,6 +187,10 @@ export function outcomeOf(history: History): { inUse: string; restarts: number; 
 }
 
 function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Finding> {
+  for (const exit of history
+    .all('exit')
+    .filter(({ said }) => /^error: (socket hang up|the server is restarting)/m.test(said)))
+    yield ['a command gives up', { failsToBegin: failsToBegin(history, exit) }];
   if (twin === undefined) return;
   const { by, windowMin = 0, settings, sweeper, sequelS = 0 } = drawn;
   if (by === 'agent' && (windowMin > 0 || history.has('closed'))) {

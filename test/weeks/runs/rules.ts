@@ -3,7 +3,7 @@ import { type Drawn, SERVICES } from './draw.ts';
 import type { Finding } from './exceptions.ts';
 import type { History } from './history.ts';
 import { CALLS } from './network.ts';
-import { isGivenUp, kindOf, type RunPromise } from './promises.ts';
+import { failsToBegin, isGivenUp, kindOf, type RunPromise } from './promises.ts';
 import type { State } from './state.ts';
 
 function sum(values: readonly number[]): number {
@@ -64,6 +64,8 @@ function* keepsLimits(history: History, { by, settings, limited = [] }: Drawn): 
       const isHeldAtCommands = past.all('command').every(({ crossing }) => crossing[i] === 0);
       const unless = {
         waivesLimits: by === 'evict-rest',
+        midBatch: exit.hasRun && call.some((app) => exit.surged.includes(app)),
+        failsToBegin: failsToBegin(history, exit),
         brokenByOthers: movedByOthers(isHeldAtCommands ? past.since('command') : past, call),
       };
       const name = `shop/${call[0]} -> shop/${call[1]}`;

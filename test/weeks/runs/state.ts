@@ -19,6 +19,8 @@ export interface State {
   readonly inUse: string;
   readonly cordoned: string;
   readonly copies: number;
+  /** The Deployments that Restow has scaled up. */
+  readonly surged: readonly string[];
   /** Whether the pods of failed nodes fit only if a cordoned node stays. */
   readonly needsCordoned: boolean;
 }
@@ -109,6 +111,9 @@ export function stateOf(scene: Scene): State {
     inUse,
     cordoned,
     copies: cluster.pods.filter((pod) => isCopy(scene, pod)).length,
+    surged: cluster.store
+      .all('deployments')
+      .flatMap(({ metadata }) => (metadata?.annotations?.['restow.dev/surge'] && metadata.name) || []),
     needsCordoned: needsCordoned(scene),
   };
 }
