@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { drain } from '../../../client/commands/drain.ts';
 import { MINUTE } from '../cluster.ts';
 import type { Story } from '../marks/site.ts';
+import { KARPENTER_POOL } from '../ordinary/objects.ts';
 import { type Apps, DATABASE, LIMITED, type Nodes, PINNED, THREE } from '../rules/scene.ts';
 import { setStopSwitch } from '../runs/disturbances.ts';
 import { PROMETHEUS, type Sample } from '../targets/service.ts';
@@ -296,6 +297,29 @@ async function requestDrain(team: Team, node: string): Promise<void> {
 }
 
 const ALERTS: Story[] = [
+  {
+    ...teamStory(
+      "a NodePool's scheduled freeze binds an alert's plan, and only delays a person's",
+      {},
+      async (team) => {
+        const budgets = [{ nodes: '0', schedule: '0 0 * * *', duration: '1h' }];
+        team.site.store.put({
+          apiVersion: 'karpenter.sh/v1',
+          kind: 'NodePool',
+          metadata: { name: KARPENTER_POOL },
+          spec: { disruption: { budgets } },
+        });
+        await team.site.wait(6);
+        assert.deepEqual((await ask('GET', await alert())).plan.slots, []);
+        team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+        await team.approve();
+        await team.assertEnd('a', /^approved/);
+        await team.site.wait(45);
+        await team.assertEnd('b', /^applied/);
+      },
+    ),
+    hasKarpenter: true,
+  },
   teamStory("an alert's plan does not raise the bill, and a drain may", CHATTY, async (team) => {
     team.path = await alert();
     await team.approve();
