@@ -7,6 +7,7 @@ export const EXCEPTIONS = {
   overtime: [AGENT, 'If the window closes first, the agent continues the moves that restore those limits'],
   rollback: [RUNS, 'Your `rollback` ignores windows and health checks'],
   evictsRest: [RUNS, '`--evict-rest` evicts what cannot move'],
+  evictionRound: [RUNS, 'The evictions that it sends together count as one slot'],
   waivesLimits: [MAINTENANCE, 'it waives these limits if they block the move'],
   failedSuccessor: [RUNS, 'unless its successor fails'],
   givenUp: [RUNS, 'or you abort or roll back'],
