@@ -1,7 +1,7 @@
 import type { ComponentChild, JSX } from 'preact';
 import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import type { Options } from '../../../src/model/options.ts';
-import { isAboutLatency } from '../../../src/model/suggested-price.ts';
+import { isAboutLatency, isAboutSlowCalls } from '../../../src/model/suggested-price.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import { crossings, policyAim, roundTripText } from '../../../src/planning/report/calls.ts';
 import { findingsOf, type RiskEntry, riskEntries } from '../../../src/planning/report/findings.ts';
@@ -88,7 +88,7 @@ export function Summary({
         {latencyObstacles(report).map((text) => (
           <p key={text}>{sentence(text)}</p>
         ))}
-        {isLoading && plan.warnings.some(isAboutLatency) && (
+        {isLoading && plan.warnings.some((each) => isAboutLatency(each) || isAboutSlowCalls(each)) && (
           <p class="muted busy">Looking for a plan with faster calls…</p>
         )}
         {routing && <p>{sentence(routing)}</p>}
