@@ -54,6 +54,10 @@ interface Planned {
 }
 
 const isDaemon = ({ manifest }: Change): boolean => manifest['kind'] === 'DaemonSet';
+/** Whether its later rollouts need no room for further pods. */
+const stopsFirst = ({ manifest }: Change): boolean =>
+  !['Deployment', 'Rollout'].includes(String(manifest['kind'])) ||
+  recordAt(manifest, 'spec', 'strategy')['type'] === 'Recreate';
 const nameOf = (pod: JsonRecord): string => `${namespaceOf(pod)}/${metadataOf(pod)['name']}`;
 
 /** A cluster with a deployment added. */
@@ -231,9 +235,11 @@ export class WhatIf {
     const lost = this.#planned.find((_, i) => podsIn(pending[i]) < added[i].length);
     if (lost) throw new ReadError(`cannot tell whether ${lost.change.key} fits: ${whyLost(lost, cluster)}`);
     const daemons = new Set(pending.filter((_, i) => isDaemon(this.#planned[i].change)).flat());
-    const workloads = cluster.snapshot.workloads.flatMap((one) =>
-      daemons.has(one) ? onEveryNode(one, cluster.snapshot) : one,
-    );
+    const stopping = new Set(pending.filter((_, i) => stopsFirst(this.#planned[i].change)).flat());
+    const workloads = cluster.snapshot.workloads.flatMap((one) => {
+      if (daemons.has(one)) return onEveryNode(one, cluster.snapshot);
+      return stopping.has(one) ? { ...one, rolloutPods: 0 } : one;
+    });
     return { ...cluster, snapshot: { ...cluster.snapshot, workloads } };
   }
 
@@ -387,6 +393,7 @@ function onEveryNode(daemon: Workload, { nodes }: Snapshot): Workload[] {
       ...daemon,
       name: `${daemon.name}.on.${name}`.slice(0, 253),
       priority: DAEMON_PRIORITY,
+      rescheduled: false,
       affinity,
     };
   });

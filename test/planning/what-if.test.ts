@@ -9,7 +9,7 @@ import { markdownReport } from '../../src/planning/report/markdown.ts';
 import { createReport } from '../../src/planning/report/report.ts';
 import { harness } from '../client/cli/harness.ts';
 import { machine, nodePool, requesting } from '../kubernetes/machines.ts';
-import { claimed, deployment, list, node, pod, statefulSet } from '../kubernetes/objects.ts';
+import { claimed, controller, deployment, list, node, pod, statefulSet } from '../kubernetes/objects.ts';
 import { apart } from '../kubernetes/pod-specs.ts';
 
 const { file, restow } = harness();
@@ -484,4 +484,27 @@ test("estimates say that they lack EKS Auto Mode's fee", async () => {
   expect(notesOf(await ask([manifest('api', 1, { containers: cores(1) })], {}, cluster))).toContain(
     'EKS Auto Mode adds',
   );
+});
+
+test.each([
+  ['DaemonSet', {}, 0],
+  ['StatefulSet', {}, 0],
+  ['Deployment', { strategy: { type: 'Recreate' } }, 0],
+  ['Deployment', {}, 1],
+])('an added %s with %j needs room for %i rollouts', async (kind, more, after) => {
+  const containers = [{ name: 'main', ports: [{ containerPort: 80, hostPort: 80 }] }];
+  const { resilience } = await ask([manifest('api', 2, { containers }, kind, more)]);
+  expect(resilience.rollouts).toMatchObject({ before: 0, after });
+  if (kind === 'DaemonSet') expect(resilience.nodeLoss.after).toBe(resilience.nodeLoss.before);
+});
+
+test('a pending Job needs no room for a rollout', async () => {
+  const job = pod('report-0', undefined, {
+    metadata: controller('batch/v1', 'Job', 'report'),
+    spec: { containers: cores(2.5) },
+    status: { phase: 'Pending', conditions: [] },
+  });
+  const dump = file(list([...nodes, ...deployment('web', ['n1', 'n2', 'n2']), job]));
+  const { out } = await restow('plan', dump, '--steps', 'none', '-o', 'report');
+  expect(JSON.parse(out).resilience.rollouts).toMatchObject({ before: 0, after: 0 });
 });

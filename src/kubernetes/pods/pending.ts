@@ -112,9 +112,23 @@ export function pendingWorkloads(
       const gang = gangOf(all.pods[0].pod);
       return {
         ...all,
-        workload: { ...all.workload, replicas: {}, pending: all.pods.length, ...(gang && { gang }) },
+        workload: {
+          ...all.workload,
+          replicas: {},
+          pending: all.pods.length,
+          ...(gang && { gang }),
+          ...onceStarted(all.pods[0].pod, cluster),
+        },
       };
     });
+}
+
+/** Reports count a pod with a place as started. This says which failures and rollouts then do not concern it. */
+function onceStarted(pod: ClusterPod, { owners }: Cluster): { rescheduled?: false; rolloutPods?: 0 } {
+  const [kind, owner] = [pod.controllers[0]?.kind, owners.get(pod)];
+  if (kind === MANIFEST_OWNER) return {};
+  if (kind === undefined || owner?.isDaemon) return { rescheduled: false };
+  return kind === 'ReplicaSet' && (!owner?.isRecreated || owner.surgesItself) ? {} : { rolloutPods: 0 };
 }
 
 /** Drops the pods that fit a node that is still starting, or the node of a NodeClaim that has not registered yet. */
