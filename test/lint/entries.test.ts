@@ -3,9 +3,9 @@ import { bypassesEntries, unusedEntries } from '../../scripts/lint/entries.ts';
 
 test.each([
   ['src/api/a.ts', 'src/solver/solve.ts', false],
-  ['src/api/a.ts', 'src/solver/auto/pipeline.ts', true],
-  ['src/reasons/a.ts', 'src/solver/auto/pipeline.ts', false],
-  ['src/solver/ilp/a.ts', 'src/solver/auto/pipeline.ts', false],
+  ['src/api/a.ts', 'src/solver/auto/prover.ts', true],
+  ['src/reasons/a.ts', 'src/solver/auto/prover.ts', false],
+  ['src/solver/ilp/a.ts', 'src/solver/auto/prover.ts', false],
   ['web/src/a.tsx', 'src/planning/report/new.ts', true],
   ['src/planning/a.ts', 'src/kubernetes/new.ts', true],
   ['client/agent/a.ts', 'client/execute/new.ts', true],
