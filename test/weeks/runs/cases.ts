@@ -254,4 +254,38 @@ export const CASES: readonly Case[] = [
     },
     ['abx', 0, /Undone with 1 move/],
   ),
+  fixed(
+    'the agent sends a pod back although its run is paused',
+    { db: 'a' },
+    {
+      by: 'agent',
+      sweeper: 'gates',
+      sequelS: 180,
+      events: [fail('x'), PAUSE, { at: 'pod 1', afterS: 30, do: 'signal', name: 'SIGTERM' }],
+    },
+    ['ax', 1],
+  ),
+  fixed(
+    'two repairs that undo each other do not stall the gates',
+    {},
+    {
+      by: 'agent',
+      removes: true,
+      limited: [0],
+      nodes: { a: [6], b: [5], c: [4], d: [3], x: [1], y: [1] },
+      apps: {
+        log: ['xy', 100, PINNED],
+        web: ['aa'],
+        api: ['b'],
+        cart: ['a'],
+        pay: ['dd'],
+        feed: ['a'],
+        db: ['a', 1000, STORE],
+        queue: ['c', 1000, STORE],
+      },
+      settings: { replicasPerSlot: 2, nodesPerSlot: '100%' },
+      events: [{ at: 'pod 1', do: 'change', change: 'fill', app: 'feed', node: 'a' }],
+    },
+    [3, 2],
+  ),
 ];

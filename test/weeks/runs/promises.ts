@@ -54,7 +54,7 @@ function* gates(history: History, { by }: Drawn): Iterable<Finding> {
       yield [
         `a move begins after the ${gate}`,
         {
-          evictionRound: by === 'evict-rest' && history.before(closed).last('stop')?.at === begin.at,
+          evictionRound: by === 'evict-rest' && closed.at === begin.at,
           overtime: by === 'agent' && gate === 'window' && mends,
           rollback: by !== 'agent' && past.isBack && gate !== 'pause',
         },
