@@ -11,16 +11,22 @@ export interface RunRoom {
   readonly held: readonly string[];
 }
 
-/** Only places on nodes that exist count. */
-export function runRoomOf({ room, slots, options }: Plan, { nodes }: Snapshot): { room?: RunRoom } {
+/** A place on a new node does not count. One on a lost node does if room is the goal, so that the run cannot succeed without it. */
+export function runRoomOf(
+  { room, slots, options, opened = [] }: Plan,
+  { nodes }: Snapshot,
+): { room?: RunRoom } {
   const existing = new Set(nodes.map(({ name }) => name));
-  const places = room?.places.filter(({ node, surge }) => !surge && existing.has(node)) ?? [];
+  const added = new Set(opened.map(({ node }) => node));
+  const counts = (node: string): boolean =>
+    existing.has(node) || (options.makeRoom === true && !added.has(node));
+  const places = room?.places.filter(({ node, surge }) => !surge && counts(node)) ?? [];
   if (slots.length === 0 || (places.length === 0 && !options.makeRoom)) return {};
   const sources = new Set(slots.flatMap(({ moves }) => moves.map(({ from }) => from)));
   const pods = Array.from(
     Map.groupBy(places, ({ workload }) => workload),
     ([workload, own]) => ({ workload, nodes: own.map(({ node }) => node) }),
   );
-  const held = [...new Set(places.map(({ node }) => node)).intersection(sources)];
+  const held = [...new Set(places.map(({ node }) => node)).intersection(sources).intersection(existing)];
   return { room: { isGoal: options.makeRoom === true, pods, held } };
 }

@@ -266,6 +266,17 @@ export const CASES: readonly Case[] = [
     ['ax', 1],
   ),
   fixed(
+    'a run fails if the node is gone on which it was to make room',
+    {},
+    {
+      goal: 'make-room',
+      nodes: { a: [1], x: [1] },
+      apps: { web: ['a'], log: ['x', 2000, PINNED] },
+      events: [{ at: 'start', do: 'change', change: 'lost-node', app: 'web', node: 'a' }],
+    },
+    ['x', 0, /1 pending pod did not start/],
+  ),
+  fixed(
     'two repairs that undo each other do not stall the gates',
     {},
     {

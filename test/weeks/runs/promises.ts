@@ -197,12 +197,16 @@ function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Findi
   if (by === 'agent' && (windowMin > 0 || history.has('closed'))) {
     const hasTime =
       windowMin >= 15 && !settings.latencyIn && history.all('closed').every(({ gate }) => gate === 'window');
-    if (hasTime && twin.has('run') && !history.has('run')) yield ['the agent never begins'];
+    // A plan that is older than its limits can break them for several slots, each with its soak.
+    const shortWindow =
+      drawn.approves?.hasNewSettings && drawn.limited?.length && (drawn.soakMin ?? 0) >= windowMin;
+    if (hasTime && twin.has('run') && !history.has('run')) yield ['the agent never begins', { shortWindow }];
     return;
   }
   const [is, was] = [history, twin].map(outcomeOf);
   const unless = {
     abandoned: by === 'agent' && sweeper && history.has('signal') && sequelS > 90,
+    killedAtStart: by === 'agent' && history.last('signal')?.name === 'kill' && !history.has('run'),
     drainTimeout:
       by === 'evict-rest' &&
       history.all('exit').some(({ said }) => /for --timeout|--timeout is up/.test(said)),

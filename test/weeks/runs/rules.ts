@@ -76,6 +76,9 @@ function* keepsLimits(history: History, { by, settings, limited = [] }: Drawn): 
         {
           ...unless,
           pausesOnLimit: exit.hasRun || exit.name === 'abort',
+          repeatedDrain: past
+            .all('command')
+            .some(({ name, crossing }) => name === 'drain' && crossing[i] > 0),
           rejected: past.has('rejected'),
           partialRollback: past.isBack && past.isTroubled,
         },
