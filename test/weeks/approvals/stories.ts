@@ -296,19 +296,46 @@ async function requestDrain(team: Team, node: string): Promise<void> {
   await team.approve();
 }
 
+function freezeForAnHour({ site }: Team): void {
+  site.store.put({
+    apiVersion: 'karpenter.sh/v1',
+    kind: 'NodePool',
+    metadata: { name: KARPENTER_POOL },
+    spec: { disruption: { budgets: [{ nodes: '0', schedule: '0 0 * * *', duration: '1h' }] } },
+  });
+}
+
+/** Only the node a is in the NodePool, and the agent asks for no plan of its own. */
+const PARTLY_POOLED: Parameters<typeof teamStory>[1] = {
+  nodes: { ...TWO_DEAR.nodes, a: [5, 0, { 'karpenter.sh/nodepool': KARPENTER_POOL }] },
+  apps: TWO_DEAR.apps,
+  policy: { surplusFor: '10h' },
+  isIdle: true,
+};
+
 const ALERTS: Story[] = [
+  teamStory(
+    "a drain overtakes a person's plan in a freeze, and a saving does not",
+    PARTLY_POOLED,
+    async (team) => {
+      freezeForAnHour(team);
+      team.path = `/plans/${(await ask('POST', '/plans', { options: { exclude: { nodes: ['d'] } } })).id}`;
+      await team.approve(2);
+      await approveByPolicy();
+      await alert();
+      await team.site.wait(5);
+      await team.assertPlans('approved', 'approved');
+      await ask('POST', '/plans', { options: { evacuate: { nodes: ['d'] } } });
+      await team.site.wait(10);
+      await team.assertPlans('lapsed', 'lapsed', 'applied');
+    },
+  ),
   {
     ...teamStory(
       "a NodePool's scheduled freeze binds an alert's plan, and only delays a person's",
       {},
       async (team) => {
-        const budgets = [{ nodes: '0', schedule: '0 0 * * *', duration: '1h' }];
-        team.site.store.put({
-          apiVersion: 'karpenter.sh/v1',
-          kind: 'NodePool',
-          metadata: { name: KARPENTER_POOL },
-          spec: { disruption: { budgets } },
-        });
+        freezeForAnHour(team);
         await team.site.wait(6);
         assert.deepEqual((await ask('GET', await alert())).plan.slots, []);
         team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
