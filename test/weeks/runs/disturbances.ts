@@ -1,6 +1,6 @@
 /** Carries out the events of a drawn run, each at its moment. */
 import { rmSync, writeFileSync } from 'node:fs';
-import type { ContainerState, PodStatus } from 'kubernetes-types/core/v1';
+import type { ConfigMap, ContainerState, PodStatus } from 'kubernetes-types/core/v1';
 import { pause } from '../../../client/commands/pause.ts';
 import { isUp } from '../cluster.ts';
 import type { Site } from '../marks/site.ts';
@@ -109,10 +109,12 @@ export class Disturbances {
         this.after(event.forS, () => (this.#failing = undefined));
         break;
       case 'pause':
-        // The command fails if there is no run, or no API server.
+        // The command fails if there is no run, or no API server. Its request counts even if only the answer was lost.
         site.begin(pause).then(
           () => this.close('pause'),
-          () => undefined,
+          () =>
+            site.store.all<ConfigMap>('configmaps').some(({ data }) => data?.['wish'] === 'pause') &&
+            this.close('pause'),
         );
         break;
       case 'health':

@@ -14,6 +14,7 @@ export const EXCEPTIONS = {
   evidence: [RUNS, "becomes Ready on the restart's target"],
   noWayBack: [RUNS, 'if its old node can take it'],
   noClient: [RUNS, 'Only a running client does that'],
+  sweptDrain: [RUNS, "it reopens no drained node after the sweeper's cleanup"],
   failsToBegin: [RUNS, 'Repeat a command that cannot reach the API server as it begins'],
   midBatch: [RUNS, 'Limits on latency, load and spread hold after whole slots'],
   abandoned: [RUNS, 'The agent backs off if the sweeper has undone its run'],

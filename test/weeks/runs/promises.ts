@@ -144,6 +144,11 @@ function* avoidsFault(history: History, drawn: Drawn): Iterable<Finding> {
   }
 }
 
+/** Whether a client was away for so long that the sweeper has cleaned up its run. */
+function isSwept(history: History, { sweeper, sequelS = 0 }: Drawn): boolean {
+  return sweeper !== undefined && history.has('signal') && sequelS > 90;
+}
+
 function* sendsBack(history: History, drawn: Drawn): Iterable<Finding> {
   for (const start of history.failedStarts.filter(({ failure }) => failure !== 'unready')) {
     const stop = history
@@ -166,6 +171,10 @@ function* sendsBack(history: History, drawn: Drawn): Iterable<Finding> {
         noClient:
           (past.after(stop).has('signal') && (over.is !== 'rest' || isGivenUp(past))) ||
           /--timeout is up/.test(exit?.said ?? ''),
+        sweptDrain:
+          (drawn.by === 'drain' || drawn.goal === 'evacuate') &&
+          drawn.drained?.includes(stop.node) &&
+          isSwept(past.after(stop), drawn),
         noWayBack: past
           .all('died', 'notice', 'change')
           .some(
@@ -193,7 +202,7 @@ function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Findi
     .filter(({ said }) => /^error: (socket hang up|the server is restarting)/m.test(said)))
     yield ['a command gives up', { failsToBegin: failsToBegin(history, exit) }];
   if (twin === undefined) return;
-  const { by, windowMin = 0, settings, sweeper, sequelS = 0 } = drawn;
+  const { by, windowMin = 0, settings } = drawn;
   if (by === 'agent' && (windowMin > 0 || history.has('closed'))) {
     const hasTime =
       windowMin >= 15 && !settings.latencyIn && history.all('closed').every(({ gate }) => gate === 'window');
@@ -205,7 +214,7 @@ function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Findi
   }
   const [is, was] = [history, twin].map(outcomeOf);
   const unless = {
-    abandoned: by === 'agent' && sweeper && history.has('signal') && sequelS > 90,
+    abandoned: by === 'agent' && isSwept(history, drawn),
     killedAtStart: by === 'agent' && history.last('signal')?.name === 'kill' && !history.has('run'),
     drainTimeout:
       by === 'evict-rest' &&
