@@ -266,6 +266,19 @@ export const CASES: readonly Case[] = [
     ['ax', 1],
   ),
   fixed(
+    'an API error during a rollback restarts no pod again',
+    { db: 'a', web: 'b' },
+    {
+      sequel: 'rollback',
+      sequelS: 180,
+      events: [
+        { at: 'restart 1', afterS: 3, do: 'signal', name: 'kill' },
+        { at: 'restart 2', afterS: 0, do: 'blip', of: 'api', forS: 3 },
+      ],
+    },
+    ['abx', 2, /Retrying/],
+  ),
+  fixed(
     'a run fails if the node is gone on which it was to make room',
     {},
     {
