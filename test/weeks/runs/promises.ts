@@ -196,6 +196,15 @@ export function outcomeOf(history: History): { inUse: string; restarts: number; 
   };
 }
 
+/** Whether a drain stopped its first serving pod only when the time for moves was over. */
+function evictsAfterHalfTime(history: History, { timeoutS = Infinity }: Drawn): boolean {
+  const first = history.all('stop').find(({ isNeeded }) => isNeeded);
+  return (
+    first !== undefined &&
+    first.at - (history.before(first).last('command')?.at ?? first.at) >= 500 * timeoutS
+  );
+}
+
 function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Finding> {
   for (const exit of history
     .all('exit')
@@ -218,7 +227,8 @@ function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Findi
     killedAtStart: by === 'agent' && history.last('signal')?.name === 'kill' && !history.has('run'),
     drainTimeout:
       by === 'evict-rest' &&
-      history.all('exit').some(({ said }) => /for --timeout|--timeout is up/.test(said)),
+      (evictsAfterHalfTime(history, drawn) ||
+        history.all('exit').some(({ said }) => /for --timeout|--timeout is up/.test(said))),
   };
   if (is.restarts > was.restarts) yield ['more pods restart', unless];
   if (is.inUse.length > was.inUse.length && was.code === 0 && (is.code !== 0 || by === 'agent'))
