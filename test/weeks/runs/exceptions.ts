@@ -5,6 +5,7 @@ const AGENT = 'guides/agent.md';
 
 export const EXCEPTIONS = {
   overtime: [AGENT, 'If the window closes first, the agent continues the moves that restore those limits'],
+  arrival: [RUNS, 'with any pod that has come to its source nodes'],
   rollback: [RUNS, 'Your `rollback` ignores windows and health checks'],
   evictsRest: [RUNS, '`--evict-rest` evicts what cannot move'],
   evictionRound: [RUNS, 'The evictions that it sends together count as one slot'],

@@ -1,6 +1,6 @@
 /** The record of a played run. The judge reads nothing else. */
 import type { Blip, Change, Signal, StartFailure } from './draw.ts';
-import type { State } from './state.ts';
+import type { State, UnderWay } from './state.ts';
 
 export type Gate = 'pause' | 'switch' | 'health' | 'window';
 
@@ -36,8 +36,7 @@ interface Facts {
   gone: PodFacts & { isLoss: boolean };
   /** A call with a limit begins to cross zones. */
   split: object;
-  /** `underWay` has the workloads on the source nodes of the slot under way. */
-  closed: { gate: Gate; underWay: readonly string[] };
+  closed: { gate: Gate; underWay: UnderWay };
   opened: { gate: Gate };
   signal: { name: Signal };
   blip: { of: Blip };

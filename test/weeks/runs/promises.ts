@@ -47,14 +47,19 @@ function* gates(history: History, { by }: Drawn): Iterable<Finding> {
       // A batch that had passed the gates at that very moment is under way, although its journal did not say so yet.
       const [first] = history.after(closed).all('batch');
       const passed = first?.at - closed.at < 10 ? first.apps : [];
-      if ([...underWay, ...passed].includes(begin.app)) continue;
+      if ([...underWay.apps, ...passed].includes(begin.app)) continue;
       const past = history.before(begin);
+      const hasArrived = past
+        .after(closed)
+        .all('placed')
+        .some(({ app, node, isSteered }) => app === begin.app && !isSteered && underWay.nodes.includes(node));
       const mends =
         past.has('split') && CALLS.flat().includes(begin.app) && begin.at - closed.at < 60 * MINUTE;
       yield [
         `a move begins after the ${gate}`,
         {
           evictionRound: by === 'evict-rest' && closed.at === begin.at,
+          arrival: hasArrived,
           overtime: by === 'agent' && gate === 'window' && mends,
           rollback: by !== 'agent' && past.isBack && gate !== 'pause',
         },

@@ -87,18 +87,21 @@ function needsCordoned(scene: Scene): boolean {
   );
 }
 
-/** The workloads on the source nodes of the slot that the journal shows as begun. */
-export function slotUnderWay({ site }: Scene): string[] {
+export interface UnderWay {
+  readonly nodes: readonly string[];
+  readonly apps: readonly string[];
+}
+
+/** The source nodes of the slot that the journal shows as begun, and their workloads. */
+export function slotUnderWay({ site }: Scene): UnderWay {
   const { data } =
     site.store.all<ConfigMap>('configmaps').find(({ metadata }) => metadata?.name === 'restow-run') ?? {};
   const { stage, moved, slot } = JSON.parse(data?.['progress'] ?? '{}');
   const { slots = [] }: Partial<Plan> =
     data && (stage || moved) ? JSON.parse(`${gunzipSync(Buffer.from(data['commission'], 'base64'))}`) : {};
-  const underWay = (slots[slot]?.moves ?? []).flatMap(({ workload, from }) => [
-    workload.split(/[/#]/)[1],
-    ...site.appsOn(from),
-  ]);
-  return [...new Set(underWay)];
+  const moves = slots[slot]?.moves ?? [];
+  const apps = moves.flatMap(({ workload, from }) => [workload.split(/[/#]/)[1], ...site.appsOn(from)]);
+  return { nodes: [...new Set(moves.map(({ from }) => from))], apps: [...new Set(apps)] };
 }
 
 export function stateOf(scene: Scene): State {
