@@ -11,6 +11,8 @@ const refusal = async (body: object, query?: string) => {
 test.each(Object.entries(ROUTES))('%s takes alpha among the options', async (_, plan) => {
   const { options } = await plan(asJson({ snapshot, options: { alpha: 0.5 } }));
   expect(options.objective).toEqual({ kind: 'weighted', alpha: '0.5' });
+  const repeated = await plan(asJson({ snapshot, options: { alpha: 0.5, objective: options.objective } }));
+  expect(repeated.options).toEqual(options);
 });
 
 test.each([

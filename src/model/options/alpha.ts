@@ -5,8 +5,15 @@ export function withAlphaInObjective<Given>(options: Given): Given {
   if (Object(options).alpha === undefined) return options;
   const { alpha, objective = { kind: 'weighted' }, ...others } = Object(options);
   const { kind, alpha: stated = alpha } = Object(objective);
-  if (kind !== 'weighted' || stated !== alpha) return options;
+  if (kind !== 'weighted' || !isSameNumber(stated, alpha)) return options;
   return { ...others, objective: { ...objective, alpha } } as Given;
+}
+
+function isSameNumber(...values: [unknown, unknown]): boolean {
+  const [first, second] = values.map((value) =>
+    typeof value === 'string' && value.trim() ? Number(value) : value,
+  );
+  return values[0] === values[1] || first === second;
 }
 
 /** The same for the field `options` of a request or settings file. */
