@@ -70,6 +70,11 @@ const plain: Snapshot = {
   latency,
 };
 const avoidsWeb = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'web' } } };
+const onDear = {
+  nodeSelectorTerms: [
+    { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['dear'] }] },
+  ],
+};
 const PORT = { hostPorts: [{ hostPort: 80 }] };
 
 test.each<[string, Record<string, object>, Options?]>([
@@ -87,6 +92,47 @@ test.each<[string, Record<string, object>, Options?]>([
       },
     },
   ],
+  [
+    'pod-affinity',
+    {
+      web: {
+        affinity: {
+          podAffinity: {
+            requiredDuringSchedulingIgnoredDuringExecution: [
+              { ...avoidsWeb, labelSelector: { matchLabels: { app: 'db' } } },
+            ],
+          },
+        },
+      },
+    },
+  ],
+  [
+    'topology-spread',
+    {
+      web: { topologySpreadConstraints: [{ ...avoidsWeb, maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' }] },
+      base: { labels: { app: 'web' } },
+    },
+  ],
+  [
+    'volume-node-affinity',
+    {
+      web: {
+        volumes: [{ claim: 'data', accessModes: ['ReadWriteMany'], nodeAffinity: { required: onDear } }],
+      },
+    },
+  ],
+  ['volume-restrictions', { web: { volumes: [{ claim: 'data', accessModes: ['ReadWriteOnce'] }] } }],
+  [
+    'device-capacity',
+    {
+      web: { requests: { cpu: 1, gpu: 3 } },
+      base: { requests: { cpu: 1, gpu: 1 } },
+      dear: { allocatable: { cpu: 4, gpu: 4 }, devices: { count: 1, capacity: { gpu: 4 } } },
+      cheap: { allocatable: { cpu: 4, gpu: 4 }, devices: { count: 2, capacity: { gpu: 2 } } },
+    },
+  ],
+  ['gpu-headroom', { cheap: { allocatable: { cpu: 4, 'nvidia.com/gpu': 1 } } }, { gpuHeadroom: { cpu: 3 } }],
+  ['spot-share', { cheap: { capacityType: 'spot' }, web: { spot: { maxShare: '50%' } } }],
   ['movable', { web: { movable: false } }],
   ['surge', { web: { mode: 'recreate' } }],
   ['spot-allowed', { cheap: { capacityType: 'spot' } }],
@@ -100,6 +146,48 @@ test.each<[string, Record<string, object>, Options?]>([
 ])('a change that breaks %s', async (rule, changes, options) => {
   const bindsRuns = !['room', 'minimum-saving'].includes(rule);
   await expectRefused(ofSnapshot(plain, options), { snapshot: changed(plain, changes) }, rule, bindsRuns);
+});
+
+const FAR = changed(plain, { cheap: { location: 'y' } });
+const HEAVY = [{ from: 'web', to: 'db', stress: '10M' }];
+
+test.each<[string, Snapshot]>([
+  ['path-latency', { ...FAR, paths: [{ workloads: ['web', 'db'], maxLatencyMicroseconds: 5000 }] }],
+  ['bandwidth', { ...plain, bandwidth: { pairs: [{ from: 'cheap', to: 'full', megabitsPerSecond: 1 }] } }],
+  ['uplink-bandwidth', { ...plain, bandwidth: { uplinks: [{ node: 'cheap', megabitsPerSecond: 1 }] } }],
+])('a change of the network that breaks %s', async (rule, later) => {
+  const question = ofSnapshot({ ...plain, calls: HEAVY }, { keepLatency: false });
+  await expectRefused(question, { snapshot: { ...later, calls: HEAVY } }, rule);
+});
+
+const inZone = (zone: string) => ({ location: zone, labels: { 'topology.kubernetes.io/zone': zone } });
+
+test.each<[string, Partial<Workload>, Options]>([
+  ['keep-spread', { replicas: { dear: 1, y: 1 } }, { keepSpread: true }],
+  [
+    'keep-majority',
+    { replicas: { dear: 1, y: 1, z: 1 }, mode: 'recreate' },
+    { allowRecreate: true, keepMajority: true },
+  ],
+  ['replica-load', { replicas: { dear: 1, z: 1 }, routing: 'same-zone' }, {}],
+  ['pool-minimum', {}, { pools: [{ name: 'x', selector: inZone('x').labels, minimum: 1 }] }],
+])('a target in another zone breaks %s', async (rule, web, options) => {
+  const snapshot = changed(
+    {
+      nodes: [host('cheap', 1), host('dear', 9), host('y', 1, 1), host('z', 1, 1)],
+      workloads: [
+        app('web', { dear: 1 }, web),
+        app('base', { cheap: 1, y: 1, z: 1 }, { movable: false, requests: {} }),
+      ],
+    },
+    { cheap: inZone('x'), dear: inZone('x'), y: inZone('y'), z: inZone('z') },
+  );
+  const later = changed(snapshot, { cheap: inZone('y') });
+  await expectRefused(
+    ofSnapshot(snapshot, { ...options, exclude: { nodes: ['y', 'z'] } }),
+    { snapshot: later },
+    rule,
+  );
 });
 
 test('a new disruption budget or quota', async () => {
@@ -191,15 +279,18 @@ test('a future pod whose last place the moves would take', async () => {
   await expectRefused(ofCluster(before, ONE_BY_ONE), { objects: dumpOf(grown) }, 'node-capacity');
 });
 
-test('a node that is protected during the run stays, although a place has moved there too', async () => {
-  const cluster = withFuturePods(FUTURE_PODS.cronJob('later', 2));
-  const { plan, claim, upload, review } = await deploy(ofCluster(cluster, ONE_BY_ONE));
-  await claim();
-  const half = afterMoves(
-    cluster,
-    plan.slots.slice(0, 2).flatMap(({ moves }) => moves),
-  );
-  const annotations = { 'cluster-autoscaler.kubernetes.io/scale-down-disabled': 'true' };
-  await upload({ objects: dumpOf({ ...half, nodes: half.nodes.with(2, { name: 'c', annotations }) }) });
-  expect((await review()).holds).toBe(false);
-});
+test.each(['cluster-autoscaler.kubernetes.io/scale-down-disabled', 'karpenter.sh/do-not-disrupt'])(
+  'a node that gets %s during the run stays, although a place has moved there too',
+  async (key) => {
+    const cluster = withFuturePods(FUTURE_PODS.cronJob('later', 2));
+    const { plan, claim, upload, review } = await deploy(ofCluster(cluster, ONE_BY_ONE));
+    await claim();
+    const half = afterMoves(
+      cluster,
+      plan.slots.slice(0, 2).flatMap(({ moves }) => moves),
+    );
+    const annotations = { [key]: 'true' };
+    await upload({ objects: dumpOf({ ...half, nodes: half.nodes.with(2, { name: 'c', annotations }) }) });
+    expect((await review()).holds).toBe(false);
+  },
+);
