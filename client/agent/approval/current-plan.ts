@@ -10,7 +10,7 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { carriedBy, underRules } from '../../../src/rules/under-rules.ts';
 import type { AgentConfig } from '../config.ts';
 
-/** For each standing limit: a digest of its value, and when the agent first saw that. The ledger stores it. */
+/** For each standing limit: a digest of its value, and the latest time at which that can have been set. The ledger stores it. */
 export type LimitHistory = Readonly<Record<string, { readonly digest: string; readonly since: number }>>;
 
 export function digestOf(value: unknown): string {
@@ -18,11 +18,11 @@ export function digestOf(value: unknown): string {
 }
 
 /** @param known undefined at first, when no limit counts as changed */
-export function withLimits(known: LimitHistory | undefined, standing: Options, now: number): LimitHistory {
+export function withLimits(known: LimitHistory | undefined, standing: Options, at: number): LimitHistory {
   return Object.fromEntries(
     Object.entries(limitsAmong(standing)).map(([name, value]) => {
       const digest = digestOf(value);
-      return [name, known?.[name]?.digest === digest ? known[name] : { digest, since: known ? now : 0 }];
+      return [name, known?.[name]?.digest === digest ? known[name] : { digest, since: known ? at : 0 }];
     }),
   );
 }

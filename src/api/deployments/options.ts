@@ -2,6 +2,7 @@ import type { OpenAPIHono } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { sha256 } from '../../model/canonical.ts';
 import type { InputErrors } from '../../model/input-error.ts';
+import { CHANGED_AT_HEADER } from '../../model/options/agent-limits.ts';
 import { Options } from '../../model/options.ts';
 import { readOptions } from '../../model/read-options.ts';
 import { readQuestion } from '../../model/read-question.ts';
@@ -14,11 +15,12 @@ import {
   type StoredDeployment,
   setOptions,
 } from '../../store/deployments.ts';
+import { optionsDateOf, setOptionsDate } from '../../store/options-date.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
 import { readBody, readInput, validate } from '../http/body.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation, textHeader } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 
@@ -36,12 +38,18 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       scope: 'read',
       summary: "Get a deployment's options",
       request: { params: deploymentParams },
-      responses: { 200: jsonResponse('The stored settings.', Options, EXAMPLE) },
+      responses: {
+        200: jsonResponse('The stored settings.', Options, EXAMPLE, {
+          [CHANGED_AT_HEADER]: textHeader('When they last changed, in RFC 3339. Absent if that is unknown.'),
+        }),
+      },
     },
     async (context) => {
       const known = await findDeployment(context);
       const stored = await storedOptions(storeOf(context), known.deployment);
       const latest = stored.permitted && (await latestSnapshot(storeOf(context), known));
+      const changedAt = await optionsDateOf(storeOf(context), known.deployment);
+      if (changedAt !== undefined) context.header(CHANGED_AT_HEADER, new Date(changedAt).toISOString());
       return context.json<object>(latest ? withPermittedOffers(latest, stored) : stored);
     },
   );
@@ -81,7 +89,7 @@ export async function storedOptions(
 export async function saveOptions(
   context: Context<AppEnv>,
   service: Service,
-  deployment: { id: string; name: string },
+  deployment: { id: string; name: string; options?: string | null },
   options: StoredOptions,
 ): Promise<[Statement, ...Statement[]]> {
   const store = storeOf(context);
@@ -90,6 +98,9 @@ export async function saveOptions(
   const key = await sha256(json);
   return [
     ...setOptions(store, deployment.id, { key, json }),
+    ...(key === deployment.options
+      ? []
+      : setOptionsDate(store, deployment.id, { digest: key, at: service.now() })),
     audit(store, auditEntry(context, service, 'putOptions', deployment.name)),
   ];
 }

@@ -18,9 +18,57 @@ const ZONED: { nodes: Nodes; apps: Apps } = {
   apps: { web: ['a', 2000], x: ['b', 500, PINNED], db: ['c', 7000, DATABASE] },
 };
 const TWO_DEAR: typeof ZONED = { nodes: { ...THREE, d: [4] }, apps: { ...WEB, api: ['d'] } };
+const HEADROOM = { headroom: { cpu: '80%' } };
 const NO_WEB = { exclude: { workloads: ['shop/web'] } };
 
+/** A sleeping workload has its place on b when the plan is made. Then a becomes the fullest node, and gets the place. */
+async function movePlaceToDearNode(team: Team): Promise<void> {
+  await team.start('sleeper', '', 2500, { hasHpa: true });
+  await team.start('more', 'b', 3000, PINNED);
+  await team.site.wait(6);
+  team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+  await team.start('web', 'a');
+}
+
 const LATE: Story[] = [
+  teamStory("a late approval outlasts the move of a sleeping workload's place", {}, async (team) => {
+    await movePlaceToDearNode(team);
+    assert.equal(await team.approve(), '');
+    await team.assertEnd('bc', /^applied/);
+  }),
+  teamStory("a protected node with a sleeping workload's place cannot be approved", {}, async (team) => {
+    await movePlaceToDearNode(team);
+    team.site.protect('a');
+    assert.match(await team.approve(), /removes a, which must stay/);
+  }),
+  teamStory("a late approval does not take a sleeping workload's last place", {}, async (team) => {
+    await movePlaceToDearNode(team);
+    await team.start('full', 'bc', 2200, PINNED);
+    await team.start('fuller', 'c', 1000, PINNED);
+    await team.approve();
+    await team.assertEnd('aa', /^(proposed|failed)/);
+  }),
+  teamStory('a request overrides a limit that was set just before it', {}, async (team) => {
+    await ask('PUT', '/options', HEADROOM);
+    team.path = `/plans/${(await ask('POST', '/plans', { options: { headroom: { cpu: '10%' } } })).id}`;
+    await team.approve();
+    await team.assertEnd('b', /^applied/);
+  }),
+  teamStory('a limit that was set just after a request binds its plan', {}, async (team) => {
+    team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+    await team.site.wait(0.1);
+    await ask('PUT', '/options', HEADROOM);
+    await team.approve();
+    await team.assertEnd('a', /^failed .*of 1600m/s);
+  }),
+  teamStory("a new limit of the agent is not dated by the deployment's options", {}, async (team) => {
+    await ask('PUT', '/options', { maxMoves: 5 });
+    team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+    await team.site.wait(0.1);
+    await team.configure({ config: { planning: HEADROOM } });
+    await team.approve();
+    await team.assertEnd('a', /^failed .*of 1600m/s);
+  }),
   teamStory('a late approval outlasts a full target', {}, async (team) => {
     await team.fill();
     await team.approve();
@@ -155,7 +203,7 @@ const WAITING: Story[] = [
     'a',
     /^failed .*web may not move/,
   ),
-  whileWaiting('headroom is added', withPlanning({ headroom: { cpu: '80%' } }), 'a', /^failed .*of 1600m/s),
+  whileWaiting('headroom is added', withPlanning(HEADROOM), 'a', /^failed .*of 1600m/s),
   whileWaiting(
     'a harmless setting is added',
     withPlanning({ headroom: { cpu: '10%' }, maxMoves: 5 }),

@@ -97,11 +97,11 @@ export class SimulatedService {
 
   async #answerAgent(url: string, init: RequestInit): Promise<Response> {
     const { Prefer: waits, ...headers } = init.headers as Record<string, string>;
-    const { status, text } = await this.#answer(url, { ...init, headers, signal: null });
+    const { text, ...head } = await this.#answer(url, { ...init, headers, signal: null });
     if (url.endsWith('/observations')) this.triggered.add(JSON.parse(text).plan);
     if (init.method === 'POST') this.#endPoll?.();
     if (waits && JSON.parse(text).items?.length === 0) await this.#poll(init.signal);
-    return new Response(text || null, { status });
+    return new Response(text || null, head);
   }
 
   /** A long poll lasts until the next write. A killed agent has lost its timers, and must not wake. */
@@ -119,13 +119,13 @@ export class SimulatedService {
   }
 
   /** The jobs that a request starts end before it does. */
-  #answer(url: string, init: RequestInit): Promise<{ status: number; text: string }> {
+  #answer(url: string, init: RequestInit): Promise<{ status: number; headers: Headers; text: string }> {
     return withClockStopped(async () => {
       const response = await this.#app.fetch(new Request(url, init));
       const text = await response.text();
       for (const first of init.method === 'POST' ? await takeDue(this.#parts.db, Date.now(), 9) : [])
         for (let step = await runStep(this.#parts, first); step; ) step = await runStep(this.#parts, step);
-      return { status: response.status, text };
+      return { status: response.status, headers: response.headers, text };
     });
   }
 }
