@@ -1,5 +1,6 @@
 /** Fixed cases of approve mode: late approvals, the wait for a window, how often the agent asks, and alerts. */
 import assert from 'node:assert/strict';
+import { ApiError } from '../../../client/cluster/api-error.ts';
 import { drain } from '../../../client/commands/drain.ts';
 import { MINUTE } from '../cluster.ts';
 import type { Story } from '../marks/site.ts';
@@ -362,6 +363,15 @@ const PARTLY_POOLED: Parameters<typeof teamStory>[1] = {
 };
 
 const ALERTS: Story[] = [
+  teamStory('an agent that may not list NodePools still uploads', PARTLY_POOLED, async (team) => {
+    const { store } = team.site;
+    const get = store.get.bind(store);
+    Reflect.set(store, 'get', (path: string) =>
+      path.includes('/nodepools') ? Promise.reject(new ApiError(403, 'Forbidden', 'forbidden')) : get(path),
+    );
+    await team.churn();
+    assert.match(JSON.stringify(await ask('GET', '/snapshot')), /"small"/);
+  }),
   teamStory(
     "a drain overtakes a person's plan in a freeze, and a saving does not",
     PARTLY_POOLED,
