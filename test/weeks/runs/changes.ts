@@ -39,7 +39,7 @@ export function makeChange(
     'scale-up': () => (subject.replicas += 1),
     'scale-down': () => (subject.replicas = Math.max(1, subject.replicas - 1)),
     rollout: () => subject.revision++,
-    'new-app': () => cluster.apps.set('late', app('late', 3, 500, 64)),
+    'new-app': () => cluster.apps.has('late') || cluster.apps.set('late', app('late', 3, 500, 64)),
     job: () => cluster.apps.set('job', app('job', 1, 500, 64, { kind: 'Job', duration: 360_000 })),
     fill: () => fill(scene, target),
     restart: () => store.remove(site.podsOf(victim)[0]),
