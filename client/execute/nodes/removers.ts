@@ -5,6 +5,7 @@ import { ungroupedNodes } from '../../../src/kubernetes/groups/minimums.ts';
 import { GROUP_LABELS, readNodes } from '../../../src/kubernetes/groups/templates.ts';
 import { daemonThreshold } from '../../../src/kubernetes/input/autoscaler-flags.ts';
 import { isDaemonPod } from '../../../src/kubernetes/pods/daemons.ts';
+import { retained } from '../../../src/model/scheduling/retentions.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { RunPolicy } from '../../between/run-policy.ts';
 import { utilizationOf } from '../guard/node-fit.ts';
@@ -74,8 +75,6 @@ export function withRemover(
   const foreign = foreignNodes(nodes, remover, facts);
   return {
     ...snapshot,
-    nodes: snapshot.nodes.map((node) =>
-      foreign.has(node.name) ? { removableReason: 'unmanaged', ...node, removable: false } : node,
-    ),
+    nodes: snapshot.nodes.map((node) => (foreign.has(node.name) ? retained(node, 'unmanaged') : node)),
   };
 }

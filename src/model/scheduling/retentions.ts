@@ -49,3 +49,9 @@ export function retentions(
         found.set(name, { cause, daemon, why: `${daemon} ${does}` });
   return found;
 }
+
+/** Keeps the node. An earlier reason stands, except a place for future pods, which can move to another node. */
+export function retained(node: Node, reason: Reason): Node {
+  const { removableReason: earlier = reason } = node;
+  return { ...node, removable: false, removableReason: earlier === 'capacity-buffer' ? reason : earlier };
+}
