@@ -2,6 +2,7 @@ import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import hand from '../../examples/hand/snapshot.json';
 import { canonicalSnapshot, snapshotDigest } from '../../src/model/canonical.ts';
+import { parseOptionDates } from '../../src/model/options/dates.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { clearOld } from '../../src/store/clear-old.ts';
 import { tellOfStale } from '../../src/store/stale-snapshots.ts';
@@ -159,13 +160,27 @@ test('a deployment without a recent snapshot is reported once, until a new one a
   expect(await told()).toBe(2);
 });
 
+test('each option has the date of its last change', async () => {
+  const ask = start();
+  await ask('PUT', '/shop/snapshot', snapshot);
+  const datesAfter = async (options: object) => {
+    await ask('PUT', '/shop/options', options);
+    return parseOptionDates((await ask('GET', '/shop/options')).headers.get('Restow-Changed-At') ?? '');
+  };
+  const first = await datesAfter({ maxMoves: 1, maxSlots: 1, keepSpread: true });
+  const second = await datesAfter({ maxMoves: 2, maxSlots: 1 });
+  expect(second).toEqual({ maxMoves: expect.any(Number), maxSlots: first.maxSlots });
+  expect(second.maxMoves).toBeGreaterThan(first.maxMoves);
+});
+
 test('old snapshots go, but the latest one and the options stay', async () => {
   const ask = start();
   for (const each of [snapshot, changed]) await ask('PUT', '/shop/snapshot', each);
   await ask('PUT', '/shop/options', { maxMoves: 1 });
   await ask('PUT', '/shop/options', { maxMoves: 2 });
   const keys = async () =>
-    (await env.DB.prepare('SELECT DISTINCT key FROM deployment_texts').all()).results.length;
+    (await env.DB.prepare("SELECT DISTINCT key FROM deployment_texts WHERE key <> 'option-dates'").all())
+      .results.length;
   expect(await keys()).toBe(4);
   await clearOld(env.DB, Date.UTC(2026, 0, 14));
   expect(await keys()).toBe(3);

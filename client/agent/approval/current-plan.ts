@@ -18,11 +18,18 @@ export function digestOf(value: unknown): string {
 }
 
 /** @param known undefined at first, when no limit counts as changed */
-export function withLimits(known: LimitHistory | undefined, standing: Options, at: number): LimitHistory {
+export function withLimits(
+  known: LimitHistory | undefined,
+  standing: Options,
+  dateOf: (name: string) => number,
+): LimitHistory {
   return Object.fromEntries(
     Object.entries(limitsAmong(standing)).map(([name, value]) => {
       const digest = digestOf(value);
-      return [name, known?.[name]?.digest === digest ? known[name] : { digest, since: known ? at : 0 }];
+      return [
+        name,
+        known?.[name]?.digest === digest ? known[name] : { digest, since: known ? dateOf(name) : 0 },
+      ];
     }),
   );
 }

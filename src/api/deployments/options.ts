@@ -2,11 +2,12 @@ import type { OpenAPIHono } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { sha256 } from '../../model/canonical.ts';
 import type { InputErrors } from '../../model/input-error.ts';
-import { CHANGED_AT_HEADER } from '../../model/options/agent-limits.ts';
+import { CHANGED_AT_HEADER, formatOptionDates, type OptionDates } from '../../model/options/dates.ts';
 import { Options } from '../../model/options.ts';
 import { readOptions } from '../../model/read-options.ts';
 import { readQuestion } from '../../model/read-question.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import { isSame } from '../../planning/settings/combine.ts';
 import { type StoredOptions, withPermittedOffers } from '../../planning/stored-options.ts';
 import { audit } from '../../store/audit.ts';
 import {
@@ -15,7 +16,7 @@ import {
   type StoredDeployment,
   setOptions,
 } from '../../store/deployments.ts';
-import { optionsDateOf, setOptionsDate } from '../../store/options-date.ts';
+import { optionDatesOf, setOptionDates } from '../../store/option-dates.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
@@ -40,7 +41,9 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       request: { params: deploymentParams },
       responses: {
         200: jsonResponse('The stored settings.', Options, EXAMPLE, {
-          [CHANGED_AT_HEADER]: textHeader('When they last changed, in RFC 3339. Absent if that is unknown.'),
+          [CHANGED_AT_HEADER]: textHeader(
+            'When each option last changed, where that is known, in Unix milliseconds: `maxMoves=1767571200000, keep=1767571260000`.',
+          ),
         }),
       },
     },
@@ -48,8 +51,8 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       const known = await findDeployment(context);
       const stored = await storedOptions(storeOf(context), known.deployment);
       const latest = stored.permitted && (await latestSnapshot(storeOf(context), known));
-      const changedAt = await optionsDateOf(storeOf(context), known.deployment);
-      if (changedAt !== undefined) context.header(CHANGED_AT_HEADER, new Date(changedAt).toISOString());
+      const dates = formatOptionDates(await optionDatesOf(storeOf(context), known.deployment));
+      if (dates) context.header(CHANGED_AT_HEADER, dates);
       return context.json<object>(latest ? withPermittedOffers(latest, stored) : stored);
     },
   );
@@ -96,13 +99,28 @@ export async function saveOptions(
   validate(options, () => storable(options));
   const json = JSON.stringify(options);
   const key = await sha256(json);
+  const dates = await datesAfter(store, { options: null, ...deployment }, options, service.now());
   return [
     ...setOptions(store, deployment.id, { key, json }),
-    ...(key === deployment.options
-      ? []
-      : setOptionsDate(store, deployment.id, { digest: key, at: service.now() })),
+    ...setOptionDates(store, deployment.id, { digest: key, dates }),
     audit(store, auditEntry(context, service, 'putOptions', deployment.name)),
   ];
+}
+
+/** An option that keeps its value keeps its date. */
+async function datesAfter(
+  store: TenantStore,
+  deployment: Pick<StoredDeployment, 'id' | 'options'>,
+  { permitted: _, ...options }: StoredOptions,
+  now: number,
+): Promise<OptionDates> {
+  const before: Record<string, unknown> = { ...(await storedOptions(store, deployment)) };
+  const known = await optionDatesOf(store, deployment);
+  const dates = Object.entries(options).map(([name, value]) => [
+    name,
+    isSame(value, before[name]) ? known[name] : now,
+  ]);
+  return Object.fromEntries(dates.filter(([, at]) => at !== undefined));
 }
 
 /** Every later plan would repeat a stored evacuation, and none would save anything. */

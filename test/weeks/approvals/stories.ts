@@ -42,6 +42,21 @@ const LATE: Story[] = [
     team.site.protect('a');
     assert.match(await team.approve(), /removes a, which must stay/);
   }),
+  teamStory(
+    "the autoscaler's node with a sleeping workload's place cannot be approved",
+    {
+      nodes: { ...THREE, e: [1, 0, { 'karpenter.sh/nodepool': KARPENTER_POOL }] },
+      apps: { ...WEB, z: ['e', 500, PINNED] },
+      isIdle: true,
+    },
+    async (team) => {
+      team.site.edit('e', { spec: { taints: [{ key: 'batch', effect: 'NoSchedule' }] } });
+      await movePlaceToDearNode(team);
+      await team.start('scaler', 'a', 100);
+      team.editPod(team.site.podsOf('scaler')[0], {}, { 'app.kubernetes.io/name': 'karpenter' });
+      assert.match(await team.approve(), /removes a, which must stay/);
+    },
+  ),
   teamStory("a late approval does not take a sleeping workload's last place", {}, async (team) => {
     await movePlaceToDearNode(team);
     await team.start('full', 'bc', 2200, PINNED);
@@ -52,6 +67,8 @@ const LATE: Story[] = [
   teamStory('a request overrides a limit that was set just before it', {}, async (team) => {
     await ask('PUT', '/options', HEADROOM);
     team.path = `/plans/${(await ask('POST', '/plans', { options: { headroom: { cpu: '10%' } } })).id}`;
+    await team.site.wait(0.1);
+    await ask('PUT', '/options', { ...HEADROOM, maxMoves: 50 });
     await team.approve();
     await team.assertEnd('b', /^applied/);
   }),
@@ -345,12 +362,12 @@ async function requestDrain(team: Team, node: string): Promise<void> {
   await team.approve();
 }
 
-function freezeForAnHour({ site }: Team): void {
+function freeze({ site }: Team, when: object = { schedule: '0 0 * * *', duration: '1h' }): void {
   site.store.put({
     apiVersion: 'karpenter.sh/v1',
     kind: 'NodePool',
     metadata: { name: KARPENTER_POOL },
-    spec: { disruption: { budgets: [{ nodes: '0', schedule: '0 0 * * *', duration: '1h' }] } },
+    spec: { disruption: { budgets: [{ nodes: '0', ...when }] } },
   });
 }
 
@@ -363,6 +380,27 @@ const PARTLY_POOLED: Parameters<typeof teamStory>[1] = {
 };
 
 const ALERTS: Story[] = [
+  teamStory('a freeze without an end fails an approved drain', PARTLY_POOLED, async (team) => {
+    team.path = `/plans/${(await ask('POST', '/plans', { options: { evacuate: { nodes: ['a'] } } })).id}`;
+    freeze(team, {});
+    await team.approve();
+    await team.assertEnd('a', /^failed .*NodePool with a budget of 0/s);
+  }),
+  ...Object.entries({ saving: {}, drain: { evacuate: { nodes: ['a'] } } }).map(([name, options]) =>
+    teamStory(
+      `a later ${name} does not cancel a drain that waits for its window`,
+      { ...TWO_DEAR, policy: { ...NIGHT.policy, surplusFor: '10h' }, isIdle: true },
+      async (team) => {
+        await approveByPolicy();
+        await ask('POST', '/plans', { options: { evacuate: { nodes: ['d'] } } });
+        await team.site.wait(2);
+        await ask('POST', '/plans', { options });
+        await team.assertPlans('approved', 'approved');
+        await team.site.wait(70);
+        await team.assertPlans('applied', 'lapsed');
+      },
+    ),
+  ),
   teamStory('an agent that may not list NodePools still uploads', PARTLY_POOLED, async (team) => {
     const { store } = team.site;
     const get = store.get.bind(store);
@@ -376,7 +414,7 @@ const ALERTS: Story[] = [
     "a drain overtakes a person's plan in a freeze, and a saving does not",
     PARTLY_POOLED,
     async (team) => {
-      freezeForAnHour(team);
+      freeze(team);
       team.path = `/plans/${(await ask('POST', '/plans', { options: { exclude: { nodes: ['d'] } } })).id}`;
       await team.approve(2);
       await approveByPolicy();
@@ -393,7 +431,7 @@ const ALERTS: Story[] = [
       "a NodePool's scheduled freeze binds an alert's plan, and only delays a person's",
       {},
       async (team) => {
-        freezeForAnHour(team);
+        freeze(team);
         await team.site.wait(6);
         assert.deepEqual((await ask('GET', await alert())).plan.slots, []);
         team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
