@@ -8,17 +8,17 @@ import { KARPENTER_POOL } from '../ordinary/objects.ts';
 import { type Apps, DATABASE, LIMITED, type Nodes, PINNED, THREE } from '../rules/scene.ts';
 import { setStopSwitch } from '../runs/disturbances.ts';
 import { PROMETHEUS, type Sample } from '../targets/service.ts';
+import { APPROVED_DRAINS } from './drains.ts';
 import { alert, ask } from './person.ts';
+import { approveByPolicy, freeze, NIGHT, PARTLY_POOLED, TWO_DEAR } from './setups.ts';
 import { type Team, teamStory, WEB } from './team.ts';
 
-const NIGHT = { policy: { windows: ['01:00-02:00'] } };
 const RESTARTS = { policy: { restarts: 'replicated' } };
 /** web fits only on b, in another zone than its database. */
 const ZONED: { nodes: Nodes; apps: Apps } = {
   nodes: { ...THREE, b: [1, 1] },
   apps: { web: ['a', 2000], x: ['b', 500, PINNED], db: ['c', 7000, DATABASE] },
 };
-const TWO_DEAR: typeof ZONED = { nodes: { ...THREE, d: [4] }, apps: { ...WEB, api: ['d'] } };
 const HEADROOM = { headroom: { cpu: '80%' } };
 const NO_WEB = { exclude: { workloads: ['shop/web'] } };
 
@@ -260,10 +260,6 @@ const WAITING: Story[] = [
   whileWaiting("a policy approves an alert's plan", () => approveByPolicy().then(alert), 'b', /^applied/),
 ];
 
-function approveByPolicy(limits: object = {}): Promise<unknown> {
-  return ask('PUT', '/approval-policy', { automatic: true, ...limits });
-}
-
 async function addDearNode(team: Team, price: number): Promise<void> {
   team.addNode('d', [price]);
   await team.start('api', 'd');
@@ -362,45 +358,7 @@ async function requestDrain(team: Team, node: string): Promise<void> {
   await team.approve();
 }
 
-function freeze({ site }: Team, when: object = { schedule: '0 0 * * *', duration: '1h' }): void {
-  site.store.put({
-    apiVersion: 'karpenter.sh/v1',
-    kind: 'NodePool',
-    metadata: { name: KARPENTER_POOL },
-    spec: { disruption: { budgets: [{ nodes: '0', ...when }] } },
-  });
-}
-
-/** Only the node a is in the NodePool, and the agent asks for no plan of its own. */
-const PARTLY_POOLED: Parameters<typeof teamStory>[1] = {
-  nodes: { ...TWO_DEAR.nodes, a: [5, 0, { 'karpenter.sh/nodepool': KARPENTER_POOL }] },
-  apps: TWO_DEAR.apps,
-  policy: { surplusFor: '10h' },
-  isIdle: true,
-};
-
 const ALERTS: Story[] = [
-  teamStory('a freeze without an end fails an approved drain', PARTLY_POOLED, async (team) => {
-    team.path = `/plans/${(await ask('POST', '/plans', { options: { evacuate: { nodes: ['a'] } } })).id}`;
-    freeze(team, {});
-    await team.approve();
-    await team.assertEnd('a', /^failed .*NodePool with a budget of 0/s);
-  }),
-  ...Object.entries({ saving: {}, drain: { evacuate: { nodes: ['a'] } } }).map(([name, options]) =>
-    teamStory(
-      `a later ${name} does not cancel a drain that waits for its window`,
-      { ...TWO_DEAR, policy: { ...NIGHT.policy, surplusFor: '10h' }, isIdle: true },
-      async (team) => {
-        await approveByPolicy();
-        await ask('POST', '/plans', { options: { evacuate: { nodes: ['d'] } } });
-        await team.site.wait(2);
-        await ask('POST', '/plans', { options });
-        await team.assertPlans('approved', 'approved');
-        await team.site.wait(70);
-        await team.assertPlans('applied', 'lapsed');
-      },
-    ),
-  ),
   teamStory('an agent that may not list NodePools still uploads', PARTLY_POOLED, async (team) => {
     const { store } = team.site;
     const get = store.get.bind(store);
@@ -410,22 +368,6 @@ const ALERTS: Story[] = [
     await team.churn();
     assert.match(JSON.stringify(await ask('GET', '/snapshot')), /"small"/);
   }),
-  teamStory(
-    "a drain overtakes a person's plan in a freeze, and a saving does not",
-    PARTLY_POOLED,
-    async (team) => {
-      freeze(team);
-      team.path = `/plans/${(await ask('POST', '/plans', { options: { exclude: { nodes: ['d'] } } })).id}`;
-      await team.approve(2);
-      await approveByPolicy();
-      await alert();
-      await team.site.wait(5);
-      await team.assertPlans('approved', 'approved');
-      await ask('POST', '/plans', { options: { evacuate: { nodes: ['d'] } } });
-      await team.site.wait(10);
-      await team.assertPlans('lapsed', 'lapsed', 'applied');
-    },
-  ),
   {
     ...teamStory(
       "a NodePool's scheduled freeze binds an alert's plan, and only delays a person's",
@@ -472,4 +414,4 @@ const ALERTS: Story[] = [
   ),
 ];
 
-export const APPROVALS: readonly Story[] = [...LATE, ...WAITING, ...ASKING, ...ALERTS];
+export const APPROVALS: readonly Story[] = [...LATE, ...WAITING, ...ASKING, ...ALERTS, ...APPROVED_DRAINS];

@@ -1,0 +1,96 @@
+/** An approved drain waits unclaimed, beside other approvals and while its cluster changes. */
+import assert from 'node:assert/strict';
+import { nameOf } from '../cluster.ts';
+import type { Story } from '../marks/site.ts';
+import { KARPENTER_POOL } from '../ordinary/objects.ts';
+import { alert, ask } from './person.ts';
+import { approveByPolicy, freeze, NIGHT, PARTLY_POOLED, TWO_DEAR } from './setups.ts';
+import { type Team, teamStory, WEB } from './team.ts';
+
+const BEFORE_WINDOW = { ...TWO_DEAR, policy: { ...NIGHT.policy, surplusFor: '10h' }, isIdle: true };
+
+/** A policy approves the plan. */
+async function request(team: Team, options: object): Promise<void> {
+  await approveByPolicy();
+  await ask('POST', '/plans', { options });
+  await team.site.wait(2);
+}
+
+const evacuate = (nodes: string) => ({ evacuate: { nodes: [...nodes] } });
+
+export const APPROVED_DRAINS: readonly Story[] = [
+  ...Object.entries({
+    'a later saving': [{}],
+    'a later drain': [evacuate('a')],
+    'six later savings': Array(6).fill({}),
+  }).map(([name, later]) =>
+    teamStory(`a drain that waits for its window outlasts ${name}`, BEFORE_WINDOW, async (team) => {
+      for (const options of [evacuate('d'), ...later]) await request(team, options);
+      await team.assertPlans('approved', ...later.map(() => 'approved'));
+      await team.churn();
+      await team.site.wait(60);
+      await team.assertPlans('applied', ...later.map(() => 'lapsed'));
+    }),
+  ),
+  teamStory('a wider drain replaces its predecessor', BEFORE_WINDOW, async (team) => {
+    for (const nodes of ['d', 'ad']) await request(team, evacuate(nodes));
+    await team.site.wait(70);
+    await team.assertPlans('lapsed', 'applied');
+  }),
+  teamStory('a drain outlasts one of its nodes', BEFORE_WINDOW, async (team) => {
+    await request(team, evacuate('ad'));
+    team.dropNode('a');
+    await team.site.wait(70);
+    await team.assertPlans('applied');
+    assert.deepEqual(team.site.appsOn('d'), []);
+  }),
+  teamStory(
+    'rebalancing overtakes a drain in a freeze',
+    { ...PARTLY_POOLED, apps: { ...WEB, api: ['dd'] } },
+    async (team) => {
+      freeze(team);
+      await request(team, evacuate('a'));
+      team.path = `/plans/${(await ask('POST', '/plans', { options: { rebalance: true } })).id}`;
+      await team.approve();
+      await team.assertPlans('lapsed', 'applied');
+    },
+  ),
+  teamStory('a budget that an unready node uses up fails an approved drain', PARTLY_POOLED, async (team) => {
+    team.addNode('e', [
+      1,
+      0,
+      { 'karpenter.sh/nodepool': KARPENTER_POOL, 'karpenter.sh/initialized': 'true' },
+    ]);
+    for (const node of team.site.cluster.nodes.filter((each) => nameOf(each) === 'e'))
+      team.site.store.put({
+        ...node,
+        status: { ...node.status, conditions: [{ type: 'Ready', status: 'Unknown' }] },
+      });
+    freeze(team, { nodes: '1' });
+    team.path = `/plans/${(await ask('POST', '/plans', { options: evacuate('a') })).id}`;
+    await team.approve();
+    await team.assertEnd('a', /^failed .*1 node leaving or unready/);
+  }),
+  teamStory('a freeze without an end fails an approved drain', PARTLY_POOLED, async (team) => {
+    team.path = `/plans/${(await ask('POST', '/plans', { options: { evacuate: { nodes: ['a'] } } })).id}`;
+    freeze(team, {});
+    await team.approve();
+    await team.assertEnd('a', /^failed .*NodePool with a budget of 0/s);
+  }),
+  teamStory(
+    "a drain overtakes a person's plan in a freeze, and a saving does not",
+    PARTLY_POOLED,
+    async (team) => {
+      freeze(team);
+      team.path = `/plans/${(await ask('POST', '/plans', { options: { exclude: { nodes: ['d'] } } })).id}`;
+      await team.approve(2);
+      await approveByPolicy();
+      await alert();
+      await team.site.wait(5);
+      await team.assertPlans('approved', 'approved');
+      await ask('POST', '/plans', { options: { evacuate: { nodes: ['d'] } } });
+      await team.site.wait(10);
+      await team.assertPlans('lapsed', 'lapsed', 'applied');
+    },
+  ),
+];
