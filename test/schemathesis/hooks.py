@@ -22,6 +22,8 @@ PLAN = "/v1/deployments/{name}/plans/{id}"
 ID = re.compile(r"\b([a-z]{3})_[0-9a-f]{32}\b")
 # These are integers in the schema, for typed clients. The reader rounds a fraction in them.
 ROUNDED = re.compile(r"[sS]econds?$|^(hysteresisPercent|bandwidthHeadroom|scaleUp|threshold|count|maxShare)$|PerSlot$")
+# It also rounds money to 12 decimals before it checks the pattern and the length.
+LONG_DECIMAL = re.compile(r"\+?\d{0,12}\.\d{13,63}%?")
 OWN_KEY = "key_" + os.environ["RESTOW_KEY"].split("_")[1]
 
 lock = threading.Lock()
@@ -44,7 +46,9 @@ def map_case(context, case):
             case.headers["Idempotency-Key"] = str(uuid.uuid4())
         # No schema says what the text of a setting means. One wrong value in forty would refuse every body.
         if any(each.name == "maxMoves" for each in context.operation.query):
-            case.query = {name: text for name, text in (case.query or {}).items() if text in ("true", "false")}
+            flags = {name: text for name, text in (case.query or {}).items() if text in ("true", "false")}
+            # Nor can a schema say that the query must agree with the body.
+            case.query = {name: text for name, text in flags.items() if not has_field(case.body, name)}
         if isinstance(case.body, dict | list):
             # What is not sent stays so: setting it would make it a body that breaks its schema.
             case.body = meaningful(case.body)
@@ -67,11 +71,17 @@ def filter_case(context, case):
     return is_positive(case) or not has_rounded_fraction(case.body)
 
 
+def has_field(value: object, name: str) -> bool:
+    return isinstance(value, dict) and (name in value or any(has_field(each, name) for each in value.values()))
+
+
 def has_rounded_fraction(value, name=""):
     if isinstance(value, dict):
         return any(has_rounded_fraction(each, str(key)) for key, each in value.items())
     if isinstance(value, list):
         return any(has_rounded_fraction(each) for each in value)
+    if isinstance(value, str):
+        return LONG_DECIMAL.fullmatch(value) is not None
     return isinstance(value, float) and not value.is_integer() and ROUNDED.search(name) is not None
 
 
