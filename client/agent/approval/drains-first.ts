@@ -1,4 +1,6 @@
 import { byPrecedence } from '../../../src/model/approved-by-policy.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import { undrainedNodes } from '../../../src/planning/drain/obstacles.ts';
 import type { Listed } from '../service.ts';
 
 /**
@@ -14,4 +16,9 @@ export function drainsFirst(
   const isCovered = (nodes: ReadonlySet<string>): boolean =>
     drains.map(drainedBy).some((other) => other.size > nodes.size && other.isSupersetOf(nodes));
   return [...new Set([...drains.filter((each) => !isCovered(drainedBy(each))), ...drains, ...all])];
+}
+
+/** The named nodes that the plan does empty. */
+export function drainedNodes(plan: Plan | undefined): Set<string> {
+  return new Set(plan?.options.drain?.nodes).difference(new Set(plan && undrainedNodes(plan)));
 }

@@ -37,6 +37,12 @@ export const APPROVED_DRAINS: readonly Story[] = [
     await team.site.wait(70);
     await team.assertPlans('lapsed', 'applied');
   }),
+  teamStory('a wider drain that is incomplete replaces none', BEFORE_WINDOW, async (team) => {
+    await request(team, evacuate('a'));
+    team.path = `/plans/${(await ask('POST', '/plans', { options: { ...evacuate('ad'), maxMoves: 1 } })).id}`;
+    await team.approve(70);
+    await team.assertPlans('applied', 'lapsed');
+  }),
   teamStory('a drain outlasts one of its nodes', BEFORE_WINDOW, async (team) => {
     await request(team, evacuate('ad'));
     team.dropNode('a');
