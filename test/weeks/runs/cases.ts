@@ -1,7 +1,7 @@
 /** Runs that the generator draws too seldom. The judge reads them like any other, and each also states its outcome. */
 import assert from 'node:assert/strict';
 import { type Apps, PINNED } from '../rules/scene.ts';
-import { type Disturbance, type Drawn, STORE, type StartFailure } from './draw.ts';
+import { type Disturbance, type Drawn, drawRun, STORE, type StartFailure } from './draw.ts';
 import type { History } from './history.ts';
 import { outcomeOf } from './promises.ts';
 
@@ -61,7 +61,33 @@ const PAUSE: Disturbance = { at: 'pod 1', afterS: 3, do: 'pause' };
 const TWO = { web: 'a', api: 'b' };
 const PAIRS = { web: 'a', api: 'a', cart: 'b', pay: 'b' };
 
+/** A draw that is too intricate to write down. `said` fails it if a change of the generator makes it another run. */
+function seeded(name: string, seed: number, said: RegExp): Case {
+  const check = (history: History): void =>
+    assert.match(
+      history
+        .all('exit')
+        .map((exit) => exit.said)
+        .join('\n'),
+      said,
+    );
+  return { name, drawn: drawRun(seed), check };
+}
+
 export const CASES: readonly Case[] = [
+  seeded(
+    'an undo keeps its copy in place of a pod on a dead node',
+    50102,
+    /pay-p5 is on d, which is not Ready/,
+  ),
+  seeded('an agent that restarts continues no rejected plan', 50506, /Incomplete: 0 of 2 slots/),
+  seeded('a repair does not end a run on a limit that it broke', 51644, /the run cannot finish/),
+  fixed(
+    'a drain that evicts restarts a slow pod once',
+    { web: 'a', db: 'a' },
+    { by: 'evict-rest', sweeper: 'gates', traits: { db: { startS: 700, probeMin: 30 } } },
+    ['x', 1],
+  ),
   ...(['apply', 'agent'] as const).flatMap((by) => [
     fixed(
       `${by} restarts no database while the registry is down`,

@@ -166,7 +166,7 @@ export class Disturbances {
       (host) => of === 'zone' && host.zone === cluster.machines.get(first)?.zone,
     );
     for (const node of new Set([first, ...zone.map(({ name }) => name)])) {
-      this.#history.note('died', { node });
+      this.#history.note('died', { node, hasRun: site.hasRun });
       // The nodes of a zone are not all noticed at once.
       cluster.fail(node, node === first ? 0 : (choice % 3) * 5000, 1000 * staleS);
       this.after(forS, () => cluster.recover(node));

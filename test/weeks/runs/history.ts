@@ -46,7 +46,7 @@ interface Facts {
   rejected: { plan: string };
   claimed: { plan: string };
   emptied: { node: string };
-  died: { node: string };
+  died: { node: string; hasRun: boolean };
   notice: { node: string };
   /** The person and the agent have done all that they will. Any run that is left is aborted next. */
   rest: State;

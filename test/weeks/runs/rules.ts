@@ -54,6 +54,13 @@ function movedByOthers(history: History, names: readonly string[]): boolean {
   );
 }
 
+/** The agent may begin further runs after its rollback. They must break no limit of their own. */
+function followsRollback(past: History): boolean {
+  const back = past.all('run').findLast(({ isBack }) => isBack);
+  const [next] = back ? past.after(back).all('run') : [];
+  return past.isBack || (next !== undefined && !past.after(next).has('split'));
+}
+
 function* keepsLimits(history: History, { by, settings, limited = [] }: Drawn): Iterable<Finding> {
   const [start] = history.all('command');
   for (const exit of history.all('exit').filter(({ code }) => code !== 'crash'))
@@ -80,7 +87,7 @@ function* keepsLimits(history: History, { by, settings, limited = [] }: Drawn): 
             .all('command')
             .some(({ name, crossing }) => name === 'drain' && crossing[i] > 0),
           rejected: past.has('rejected'),
-          partialRollback: past.isBack && past.isTroubled,
+          partialRollback: followsRollback(past) && past.isTroubled,
         },
       ];
     }
@@ -101,7 +108,9 @@ function* keepsRoom(history: History, { by, goal, removes }: Drawn): Iterable<Fi
     by === 'evict-rest' ||
     goal === 'evacuate' ||
     history.last('change')?.change === 'cordon';
-  if (exit?.needsCordoned && !isChosen && !removes)
+  const [death] = history.all('died');
+  const isAfterRuns = death?.hasRun === false && !history.after(death).has('run');
+  if (exit?.needsCordoned && !isChosen && !removes && !isAfterRuns)
     yield ['a node is given up that the pods of a failed node need'];
 }
 
