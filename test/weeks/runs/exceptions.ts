@@ -20,6 +20,7 @@ export const EXCEPTIONS = {
   midBatch: [RUNS, 'Limits on latency, load and spread hold after whole slots'],
   abandoned: [RUNS, 'The agent backs off if the sweeper has undone its run'],
   killedAtStart: [RUNS, 'if it was killed just as the run began'],
+  unsteered: [RUNS, 'A pod evicted just before a stop may land on any node'],
   shortWindow: [AGENT, 'only if it expects the limits to hold again within the window'],
   repeatedDrain: [MAINTENANCE, 'only warns of a latency limit that the first left broken'],
   drainWaits: [MAINTENANCE, 'waits for Jobs, rollouts and unready pods'],

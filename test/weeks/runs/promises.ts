@@ -210,6 +210,25 @@ function evictsAfterHalfTime(history: History, { timeoutS = Infinity }: Drawn): 
   );
 }
 
+/** Whether a restarted pod got a node, just after a signal, that the undisturbed run leaves empty. */
+function straysAtStop(history: History, inUse: string): boolean {
+  return history.all('signal').some((signal) =>
+    history
+      .after(signal)
+      .all('placed')
+      .some(
+        ({ app, node, isSteered, at }) =>
+          !isSteered &&
+          at - signal.at < 1000 &&
+          !inUse.includes(node) &&
+          history
+            .before(signal)
+            .all('stop')
+            .some((stop) => stop.app === app && stop.isNeeded),
+      ),
+  );
+}
+
 function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Finding> {
   for (const exit of history
     .all('exit')
@@ -237,7 +256,7 @@ function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Findi
   };
   if (is.restarts > was.restarts) yield ['more pods restart', unless];
   if (is.inUse.length > was.inUse.length && was.code === 0 && (is.code !== 0 || by === 'agent'))
-    yield ['fewer nodes are emptied', unless];
+    yield ['fewer nodes are emptied', { ...unless, unsteered: straysAtStop(history, was.inUse) }];
   if (was.code === 0 && is.code === 1) yield ['the run fails', unless];
 }
 
