@@ -10,7 +10,7 @@ import { type Team, teamStory, WEB } from './team.ts';
 const BEFORE_WINDOW = { ...TWO_DEAR, policy: { ...NIGHT.policy, surplusFor: '10h' }, isIdle: true };
 
 /** A policy approves the plan. */
-async function request(team: Team, options: object): Promise<void> {
+async function requestApproved(team: Team, options: object): Promise<void> {
   await approveByPolicy();
   await ask('POST', '/plans', { options });
   await team.site.wait(2);
@@ -25,7 +25,7 @@ export const APPROVED_DRAINS: readonly Story[] = [
     'six later savings': Array(6).fill({}),
   }).map(([name, later]) =>
     teamStory(`a drain that waits for its window outlasts ${name}`, BEFORE_WINDOW, async (team) => {
-      for (const options of [evacuate('d'), ...later]) await request(team, options);
+      for (const options of [evacuate('d'), ...later]) await requestApproved(team, options);
       await team.assertPlans('approved', ...later.map(() => 'approved'));
       await team.churn();
       await team.site.wait(60);
@@ -33,18 +33,18 @@ export const APPROVED_DRAINS: readonly Story[] = [
     }),
   ),
   teamStory('a wider drain replaces its predecessor', BEFORE_WINDOW, async (team) => {
-    for (const nodes of ['d', 'ad']) await request(team, evacuate(nodes));
+    for (const nodes of ['d', 'ad']) await requestApproved(team, evacuate(nodes));
     await team.site.wait(70);
     await team.assertPlans('lapsed', 'applied');
   }),
   teamStory('a wider drain that is incomplete replaces none', BEFORE_WINDOW, async (team) => {
-    await request(team, evacuate('a'));
-    team.path = `/plans/${(await ask('POST', '/plans', { options: { ...evacuate('ad'), maxMoves: 1 } })).id}`;
+    await requestApproved(team, evacuate('a'));
+    await team.request({ ...evacuate('ad'), maxMoves: 1 });
     await team.approve(70);
     await team.assertPlans('applied', 'lapsed');
   }),
   teamStory('a drain outlasts one of its nodes', BEFORE_WINDOW, async (team) => {
-    await request(team, evacuate('ad'));
+    await requestApproved(team, evacuate('ad'));
     team.dropNode('a');
     await team.site.wait(70);
     await team.assertPlans('applied');
@@ -55,8 +55,8 @@ export const APPROVED_DRAINS: readonly Story[] = [
     { ...PARTLY_POOLED, apps: { ...WEB, api: ['dd'] } },
     async (team) => {
       freeze(team);
-      await request(team, evacuate('a'));
-      team.path = `/plans/${(await ask('POST', '/plans', { options: { rebalance: true } })).id}`;
+      await requestApproved(team, evacuate('a'));
+      await team.request({ rebalance: true });
       await team.approve();
       await team.assertPlans('lapsed', 'applied');
     },
@@ -73,12 +73,12 @@ export const APPROVED_DRAINS: readonly Story[] = [
         status: { ...node.status, conditions: [{ type: 'Ready', status: 'Unknown' }] },
       });
     freeze(team, { nodes: '1' });
-    team.path = `/plans/${(await ask('POST', '/plans', { options: evacuate('a') })).id}`;
+    await team.request(evacuate('a'));
     await team.approve();
     await team.assertEnd('a', /^failed .*1 node leaving or unready/);
   }),
   teamStory('a freeze without an end fails an approved drain', PARTLY_POOLED, async (team) => {
-    team.path = `/plans/${(await ask('POST', '/plans', { options: { evacuate: { nodes: ['a'] } } })).id}`;
+    await team.request({ evacuate: { nodes: ['a'] } });
     freeze(team, {});
     await team.approve();
     await team.assertEnd('a', /^failed .*NodePool with a budget of 0/s);
@@ -88,7 +88,7 @@ export const APPROVED_DRAINS: readonly Story[] = [
     PARTLY_POOLED,
     async (team) => {
       freeze(team);
-      team.path = `/plans/${(await ask('POST', '/plans', { options: { exclude: { nodes: ['d'] } } })).id}`;
+      await team.request({ exclude: { nodes: ['d'] } });
       await team.approve(2);
       await approveByPolicy();
       await alert();

@@ -27,7 +27,7 @@ async function movePlaceToDearNode(team: Team): Promise<void> {
   await team.start('sleeper', '', 2500, { hasHpa: true });
   await team.start('more', 'b', 3000, PINNED);
   await team.site.wait(6);
-  team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+  await team.request();
   await team.start('web', 'a');
 }
 
@@ -66,14 +66,14 @@ const LATE: Story[] = [
   }),
   teamStory('a request overrides a limit that was set just before it', {}, async (team) => {
     await ask('PUT', '/options', HEADROOM);
-    team.path = `/plans/${(await ask('POST', '/plans', { options: { headroom: { cpu: '10%' } } })).id}`;
+    await team.request({ headroom: { cpu: '10%' } });
     await team.site.wait(0.1);
     await ask('PUT', '/options', { ...HEADROOM, maxMoves: 50 });
     await team.approve();
     await team.assertEnd('b', /^applied/);
   }),
   teamStory('a limit that was set just after a request binds its plan', {}, async (team) => {
-    team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+    await team.request();
     await team.site.wait(0.1);
     await ask('PUT', '/options', HEADROOM);
     await team.approve();
@@ -81,7 +81,7 @@ const LATE: Story[] = [
   }),
   teamStory("a new limit of the agent is not dated by the deployment's options", {}, async (team) => {
     await ask('PUT', '/options', { maxMoves: 5 });
-    team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+    await team.request();
     await team.site.wait(0.1);
     await team.configure({ config: { planning: HEADROOM } });
     await team.approve();
@@ -109,7 +109,7 @@ const LATE: Story[] = [
       `a database that has arrived does not restart, with restarts: ${restarts}`,
       RESTARTS,
       async (team) => {
-        if (restarts) team.path = `/plans/${(await ask('POST', '/plans', { options: { restarts } })).id}`;
+        if (restarts) await team.request({ restarts });
         await team.start('pg', 'ab', 500, DATABASE);
         assert.match(await team.approve(), /shop\/pg on the node a would need an unlisted restart/);
         assert.equal(team.at('pg'), 'ab');
@@ -354,7 +354,7 @@ const CHATTY: Parameters<typeof teamStory>[1] = {
 };
 
 async function requestDrain(team: Team, node: string): Promise<void> {
-  team.path = `/plans/${(await ask('POST', '/plans', { options: { drain: { nodes: [node] } } })).id}`;
+  await team.request({ drain: { nodes: [node] } });
   await team.approve();
 }
 
@@ -376,7 +376,7 @@ const ALERTS: Story[] = [
         freeze(team);
         await team.site.wait(6);
         assert.deepEqual((await ask('GET', await alert())).plan.slots, []);
-        team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+        await team.request();
         await team.approve();
         await team.assertEnd('a', /^approved/);
         await team.site.wait(45);
@@ -404,7 +404,7 @@ const ALERTS: Story[] = [
       assert.deepEqual((await ask('GET', await alert())).plan.slots, []);
       // As on an earlier server, which does not know the node.
       await ask('PUT', '/agent-limits', {});
-      team.path = `/plans/${(await ask('POST', '/plans', {})).id}`;
+      await team.request();
       await team.approve();
       await team.assertEnd('b', /^failed a person has uncordoned a/);
       assert.doesNotMatch(await team.site.agent.status(), /Back/);

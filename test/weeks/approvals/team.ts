@@ -40,6 +40,11 @@ export class Team extends Scene {
     await this.site.wait(1);
   }
 
+  /** Requests the plan that the story is then about. */
+  async request(options?: object): Promise<void> {
+    this.path = `/plans/${(await ask('POST', '/plans', { options })).id}`;
+  }
+
   /** Lets the agent upload the cluster, approves, and waits. @returns the refusal, if there is one */
   async approve(minutes = 12): Promise<string> {
     await this.site.wait(6);
