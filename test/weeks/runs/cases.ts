@@ -1,7 +1,7 @@
 /** Runs that the generator draws too seldom. The judge reads them like any other, and each also states its outcome. */
 import assert from 'node:assert/strict';
 import { type Apps, PINNED } from '../rules/scene.ts';
-import { type Disturbance, type Drawn, drawRun, STORE, type StartFailure } from './draw.ts';
+import { type Disturbance, type Drawn, drawBasicRun, STORE, type StartFailure } from './draw.ts';
 import type { History } from './history.ts';
 import { outcomeOf } from './promises.ts';
 
@@ -71,7 +71,7 @@ function seeded(name: string, seed: number, said: RegExp): Case {
         .join('\n'),
       said,
     );
-  return { name, drawn: drawRun(seed), check };
+  return { name, drawn: drawBasicRun(seed), check };
 }
 
 export const CASES: readonly Case[] = [
