@@ -147,11 +147,11 @@ export function statefulSet(
 /** A bound claim of one user, and its volume in a zone. */
 export function claimed(
   name: string,
-  zone: string,
+  zone: string | readonly string[],
   namespace = 'shop',
   accessModes = ['ReadWriteOnce'],
 ): Json[] {
-  const expression = { key: 'topology.kubernetes.io/zone', operator: 'In', values: [zone] };
+  const expression = { key: 'topology.kubernetes.io/zone', operator: 'In', values: [zone].flat() };
   return [
     {
       apiVersion: 'v1',

@@ -1,4 +1,4 @@
-import type { Drawn } from '../runs/draw.ts';
+import type { Drawn } from '../runs/drawn.ts';
 import type { Finding } from '../runs/exceptions.ts';
 import type { History } from '../runs/history.ts';
 import type { RunPromise } from '../runs/promises.ts';

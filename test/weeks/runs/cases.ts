@@ -1,60 +1,10 @@
 /** Runs that the generator draws too seldom. The judge reads them like any other, and each also states its outcome. */
 import assert from 'node:assert/strict';
-import { type Apps, PINNED } from '../rules/scene.ts';
-import { type Disturbance, type Drawn, drawBasicRun, STORE, type StartFailure } from './draw.ts';
+import { PINNED } from '../rules/scene.ts';
+import { drawBasicRun, STORE } from './draw.ts';
+import type { Disturbance } from './drawn.ts';
+import { type Case, fail, fixed } from './fixed.ts';
 import type { History } from './history.ts';
-import { outcomeOf } from './promises.ts';
-
-interface Case {
-  readonly name: string;
-  readonly drawn: Drawn;
-  readonly check: (history: History) => void;
-}
-
-/**
- * @param hosts the nodes of each workload. All pods fit on the cheap node x, and db moves by restart.
- * @param expected the nodes in use when the person or the agent has finished, the restarts, and a part of the output
- */
-function fixed(
-  name: string,
-  hosts: Record<string, string>,
-  more: Partial<Drawn>,
-  expected: [inUse: string | number, restarts: number, said?: RegExp],
-): Case {
-  const apps: Apps = Object.fromEntries(
-    Object.entries(hosts).map(([app, on]) => [app, [on, 1000, /db|queue/.test(app) ? STORE : {}]]),
-  );
-  const sources = [...new Set(Object.values(hosts).join(''))].sort();
-  const drawn: Drawn = {
-    by: 'apply',
-    nodes: { ...Object.fromEntries(sources.map((node, i) => [node, [6 - i]])), x: [1, more.limited ? 1 : 0] },
-    apps: { ...apps, log: ['x', 100, PINNED] },
-    drained: ['a'],
-    events: [],
-    ...more,
-    traits: { ...Object.fromEntries(Object.keys(hosts).map((app) => [app, { startS: 20 }])), ...more.traits },
-    settings: { allowRecreate: true, reserve: 'none', ...more.settings },
-  };
-  const check = (history: History): void => {
-    const { inUse, restarts } = outcomeOf(history);
-    assert.deepEqual(
-      [typeof expected[0] === 'number' ? inUse.length : inUse, restarts],
-      expected.slice(0, 2),
-    );
-    assert.match(
-      history
-        .all('exit')
-        .map(({ said, status }) => `${said}\n${status}`)
-        .join('\n'),
-      expected[2] ?? /^/,
-    );
-  };
-  return { name, drawn, check };
-}
-
-function fail(where: string, how: StartFailure = 'ImagePullBackOff'): Disturbance {
-  return { at: 'start', do: 'fail', where, how };
-}
 
 const TOGETHER = { nodesPerSlot: 2 };
 const PAUSE: Disturbance = { at: 'pod 1', afterS: 3, do: 'pause' };
@@ -85,7 +35,7 @@ export const CASES: readonly Case[] = [
   fixed(
     'a drain that evicts restarts a slow pod once',
     { web: 'a', db: 'a' },
-    { by: 'evict-rest', sweeper: 'gates', traits: { db: { startS: 700, probeMin: 30 } } },
+    { by: 'evict-rest', sweeper: 'gates', traits: { db: { pullS: 700, probeMin: 30 } } },
     ['x', 1],
   ),
   ...(['apply', 'agent'] as const).flatMap((by) => [
@@ -130,7 +80,7 @@ export const CASES: readonly Case[] = [
   fixed(
     'a repair brings no other node into a half-done slot after a pause',
     { web: 'a', api: 'bb' },
-    { events: [PAUSE, { ...fail('api'), at: 'pod 1', afterS: 1 }], sequel: 'abort' },
+    { events: [PAUSE, { ...fail('api', 'CrashLoopBackOff'), at: 'pod 1', afterS: 1 }], sequel: 'abort' },
     ['abx', 0],
   ),
   fixed(
@@ -181,7 +131,7 @@ export const CASES: readonly Case[] = [
     { db: 'a' },
     {
       sweeper: 'gates',
-      traits: { db: { startS: 240 } },
+      traits: { db: { pullS: 240 } },
       events: [{ at: 'restart 1', afterS: 1, do: 'signal', name: 'kill' }],
       sequelS: 180,
     },
@@ -213,7 +163,7 @@ export const CASES: readonly Case[] = [
   fixed(
     'one failed restart does not repeat another',
     { db: 'a', queue: 'a' },
-    { traits: { queue: { startS: 240 } }, events: [fail('db')], sequel: 'abort' },
+    { traits: { queue: { pullS: 240 } }, events: [fail('db')], sequel: 'abort' },
     ['ax', 2],
   ),
   ...([undefined, 'gates'] as const).flatMap((sweeper) => [

@@ -1,6 +1,6 @@
 /** Carries out the events of a drawn run, each at its moment. */
 import { rmSync, writeFileSync } from 'node:fs';
-import type { ConfigMap, ContainerState, PodStatus } from 'kubernetes-types/core/v1';
+import type { ConfigMap } from 'kubernetes-types/core/v1';
 import { pause } from '../../../client/commands/pause.ts';
 import { isUp } from '../cluster.ts';
 import type { Site } from '../marks/site.ts';
@@ -8,8 +8,9 @@ import type { LivePod } from '../ordinary/cluster.ts';
 import type { Scene } from '../rules/scene.ts';
 import { type ApiServer, factsOf } from './api-server.ts';
 import { makeChange } from './changes.ts';
-import type { Disturbance, Drawn, Moment, Signal, StartFailure } from './draw.ts';
+import type { Disturbance, Drawn, Moment, Signal, StartFailure } from './drawn.ts';
 import type { Gate, History } from './history.ts';
+import { Kubelets } from './kubelets.ts';
 import { isReplacement, slotUnderWay } from './state.ts';
 
 export const NOTICE = { spec: { taints: [{ key: 'cloud.example/terminating', effect: 'NoSchedule' }] } };
@@ -18,28 +19,6 @@ export function setStopSwitch({ store }: Site, isOn: boolean): void {
   const annotations = isOn ? { 'restow.dev/paused': 'true' } : {};
   store.put({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'restow-system', annotations } });
 }
-
-function container(name: string, state: ContainerState, restartCount = 0) {
-  return { name, image: '', imageID: '', ready: false, restartCount, state };
-}
-
-export function failedStatus(how: StartFailure): PodStatus {
-  const startTime = new Date().toISOString();
-  if (how === 'rejected') return { phase: 'Failed', reason: 'UnexpectedAdmissionError' };
-  if (how === 'unready')
-    return { startTime, phase: 'Running', containerStatuses: [container('main', { running: {} })] };
-  const crashes = how === 'CrashLoopBackOff';
-  const containerStatuses = [container('main', { waiting: { reason: how } }, crashes ? 3 : 0)];
-  return { startTime, phase: crashes ? 'Running' : 'Pending', containerStatuses };
-}
-
-const BETWEEN_INITS: PodStatus = {
-  phase: 'Pending',
-  initContainerStatuses: [
-    container('restore', { terminated: { exitCode: 0 } }),
-    container('migrate', { waiting: { reason: 'PodInitializing' } }),
-  ],
-};
 
 export class Disturbances {
   /** A node that the plan moves a pod to. */
@@ -61,7 +40,10 @@ export class Disturbances {
     this.#waiting = new Set(drawn.events.concat(drawn.approves?.change ?? []));
     this.target = Object.keys(drawn.nodes).findLast((name) => !drawn.drained?.includes(name)) ?? '';
     const { cluster } = scene.site;
-    cluster.failureOf = (pod) => this.#start(pod);
+    const kubelets = new Kubelets(cluster, drawn.traits);
+    kubelets.faultOf = (pod) => this.#faultOf(pod);
+    kubelets.onArrival = (pod, failure, workS) =>
+      history.note('placed', { ...factsOf(pod), isSteered: isReplacement(pod), failure, workS });
     cluster.startMsOf = ({ name }) => 1000 * (drawn.traits?.[name]?.startS ?? 0) || undefined;
   }
 
@@ -173,13 +155,13 @@ export class Disturbances {
     }
   }
 
-  /** @returns the status of a new pod that fails to start */
-  #start({ pod, app }: LivePod): PodStatus | undefined {
+  #faultOf({ pod, app }: LivePod): StartFailure | undefined {
     const facts = factsOf(pod);
     const { how, where = '', sparesOwners } = this.#failing ?? {};
     const places = [
       'all',
       app.name,
+      app.registry ?? 'docker.io',
       facts.node,
       facts.node === this.target && 'target',
       !this.#drawn.apps[app.name]?.[0].includes(facts.node) && 'elsewhere',
@@ -187,10 +169,6 @@ export class Disturbances {
     // The model's controllers would replace a rejected pod without end, because they have no back-off.
     const isSpared =
       (sparesOwners || how === 'rejected') && !(isReplacement(pod) && app.kind === 'Deployment');
-    const failure = places.includes(where) && !isSpared ? how : undefined;
-    this.#history.note('placed', { ...facts, isSteered: isReplacement(pod), failure });
-    if (!failure && this.#drawn.traits?.[app.name]?.hasInit)
-      this.#scene.site.store.put({ ...pod, status: BETWEEN_INITS });
-    return failure && failedStatus(failure);
+    return where.split(' ').every((place) => places.includes(place)) && !isSpared ? how : undefined;
   }
 }

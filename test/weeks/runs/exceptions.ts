@@ -11,6 +11,10 @@ export const EXCEPTIONS = {
   evictionRound: [RUNS, 'The evictions that it sends together count as one slot'],
   waivesLimits: [MAINTENANCE, 'it waives these limits if they block the move'],
   failedSuccessor: [RUNS, 'unless its successor fails'],
+  unseenWork: [RUNS, 'unless its successor fails'],
+  longWork: [RUNS, 'unless its successor fails'],
+  budgetBlocks: [RUNS, 'A disruption budget allows no eviction'],
+  poolBudget: [AGENT, "respects each NodePool's disruption budgets"],
   givenUp: [RUNS, 'or you abort or roll back'],
   evidence: [RUNS, "becomes Ready on the restart's target"],
   noWayBack: [RUNS, 'if its old node can take it'],
@@ -32,6 +36,7 @@ export const EXCEPTIONS = {
   rejected: [AGENT, 'even if that leaves a latency limit broken'],
   brokenByOthers: [RUNS, 'A rule that the cluster already breaks may get no worse'],
   pausesOnLimit: [RUNS, 'If it cannot finish, it pauses'],
+  pausesOnFailure: [RUNS, 'or if a pod is down or a limit would stay broken'],
   repaired: ['guides/apply.md', 'The run may therefore free fewer nodes than planned'],
   partialRollback: [RUNS, 'If only some pods can return'],
 } as const;

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { APPROVAL } from '../approvals/promise.ts';
-import type { Drawn } from './draw.ts';
+import type { Drawn } from './drawn.ts';
 import type { History } from './history.ts';
+import { PACE } from './pace.ts';
 import { playRun } from './play.ts';
 import { isGivenUp, PROMISES } from './promises.ts';
 import { RULES } from './rules.ts';
@@ -32,7 +33,7 @@ export async function judgeRun(
   const twin = calm && (await playRun(calm, () => undefined));
   const [broken, excepted] = [new Set<string>(), new Set<string>()];
   for (const [name, promise] of history.has('command')
-    ? Object.entries({ ...PROMISES, ...RULES, ...APPROVAL })
+    ? Object.entries({ ...PROMISES, ...RULES, ...PACE, ...APPROVAL })
     : [])
     for (const [how, unless = {}] of promise(history, drawn, twin)) {
       const [exception] = Object.entries(unless).find(([, applies]) => applies) ?? [];

@@ -1,8 +1,9 @@
 /** The further promises of a run: it keeps the settings and limits of its plan, and serves its goal. */
-import { type Drawn, SERVICES } from './draw.ts';
+import { SERVICES } from './draw.ts';
+import type { Drawn } from './drawn.ts';
 import type { Finding } from './exceptions.ts';
-import type { History } from './history.ts';
-import { CALLS } from './network.ts';
+import type { Entry, History } from './history.ts';
+import { CALLS, heldCalls, statedCalls } from './network.ts';
 import { failsToBegin, isGivenUp, kindOf, type RunPromise } from './promises.ts';
 import type { State } from './state.ts';
 
@@ -44,11 +45,20 @@ function* keepsSettings(history: History, drawn: Drawn): Iterable<Finding> {
     yield ['too many moves', { waivesLimits: evictsRest }];
 }
 
-/** Whether the scheduler or a person has placed or removed pods of these workloads. */
-function movedByOthers(history: History, names: readonly string[]): boolean {
-  return (
-    history.all('placed').some(({ app, isSteered }) => !isSteered && names.includes(app)) ||
+/** Whether others have added or removed pods of these workloads. The successor of an evicted pod is the run's own. */
+function movedByOthers(history: History, names: readonly string[], since?: Entry): boolean {
+  const isSuccessor = (placed: Entry<'placed'>): boolean =>
     history
+      .before(placed)
+      .all('stop', 'placed')
+      .findLast(({ pod }) => pod === placed.pod)?.is === 'stop';
+  return (
+    history
+      .after(since)
+      .all('placed')
+      .some((each) => !each.isSteered && names.includes(each.app) && !isSuccessor(each)) ||
+    history
+      .after(since)
       .all('change')
       .some(({ change, app }) => change === 'lost-node' || (change === 'scale-down' && names.includes(app)))
   );
@@ -61,19 +71,33 @@ function followsRollback(past: History): boolean {
   return past.isBack || (next !== undefined && !past.after(next).has('split'));
 }
 
-function* keepsLimits(history: History, { by, settings, limited = [] }: Drawn): Iterable<Finding> {
+/** Whether an old node of these workloads has failed or taken other pods, or their pods cannot start there. */
+function cannotReturn(past: History, names: readonly string[], { placed }: State): boolean {
+  const isHome = ({ node }: { node: string }): boolean => names.some((name) => placed[name].includes(node));
+  return (
+    past.all('died', 'notice', 'deleted').some(isHome) ||
+    past
+      .all('change')
+      .some((each) => (each.change === 'lost-node' ? isHome(each) : names.includes(each.app))) ||
+    past
+      .all('placed')
+      .some((each) => isHome(each) && (names.includes(each.app) ? each.failure : past.has('change', 'died')))
+  );
+}
+
+function* keepsLimits(history: History, drawn: Drawn): Iterable<Finding> {
+  const { by } = drawn;
   const [start] = history.all('command');
   for (const exit of history.all('exit').filter(({ code }) => code !== 'crash'))
     for (const [i, call] of CALLS.entries()) {
-      if (!(settings.keepLatency || limited.includes(i)) || start.crossing[i] > 0 || exit.crossing[i] === 0)
-        continue;
+      if (!heldCalls(drawn).includes(i) || start.crossing[i] > 0 || exit.crossing[i] === 0) continue;
       const past = history.before(exit).after(start);
       const isHeldAtCommands = past.all('command').every(({ crossing }) => crossing[i] === 0);
       const unless = {
         waivesLimits: by === 'evict-rest',
         midBatch: exit.hasRun && call.some((app) => exit.surged.includes(app)),
         failsToBegin: failsToBegin(history, exit),
-        brokenByOthers: movedByOthers(isHeldAtCommands ? past.since('command') : past, call),
+        brokenByOthers: movedByOthers(past, call, isHeldAtCommands ? past.last('command') : undefined),
       };
       const name = `shop/${call[0]} -> shop/${call[1]}`;
       if (exit.code !== 'killed' && !exit.said.includes(name)) yield ['a limit is broken in silence', unless];
@@ -87,7 +111,7 @@ function* keepsLimits(history: History, { by, settings, limited = [] }: Drawn): 
             .all('command')
             .some(({ name, crossing }) => name === 'drain' && crossing[i] > 0),
           rejected: past.has('rejected'),
-          partialRollback: followsRollback(past) && past.isTroubled,
+          partialRollback: followsRollback(past) && cannotReturn(past, call, start),
         },
       ];
     }
@@ -128,6 +152,54 @@ function* rollsBack(history: History, { by, goal, sequel, nodes }: Drawn): Itera
   ];
 }
 
+function losesRoom(history: History): boolean {
+  return history.has('died', 'notice') || history.all('change').some(({ change }) => change !== 'new-node');
+}
+
+/** A fault of some workloads may cost only their own nodes, once the person has resumed or the agent has had another day. */
+function* savesTheRest(history: History, drawn: Drawn): Iterable<Finding> {
+  const { by, apps, nodes, settings, events, poolBudget } = drawn;
+  const [rest, { untilRest }] = [history.last('rest'), history];
+  const fault = events.find((event) => event.do === 'fail');
+  const broken = Object.keys(apps).filter((name) =>
+    [name, apps[name][2]?.registry ?? 'docker.io'].includes(fault?.where.split(' ')[0] ?? ''),
+  );
+  const hasFailed = untilRest.failedStarts.length > 0;
+  // In a migration, the pods of each node fit on the cheap ones, whatever else has moved.
+  if (
+    !rest ||
+    !('x' in nodes) ||
+    losesRoom(history) ||
+    isGivenUp(untilRest) ||
+    settings.maxMoves ||
+    (hasFailed && broken.length === 0)
+  )
+    return;
+  if (
+    by === 'agent'
+      ? history.has('closed', 'signal', 'rejected') ||
+        drawn.windowMin ||
+        !settings.reserve ||
+        (hasFailed && !history.has('day'))
+      : by !== 'apply' || drawn.goal
+  )
+    return;
+  const tied = heldCalls(drawn).flatMap((i) => CALLS[i]);
+  for (const node of history.last('planned')?.empties.filter((each) => rest.inUse.includes(each)) ?? []) {
+    const hosts = (names: readonly string[]): boolean =>
+      names.some((name) => rest.placed[name].includes(node));
+    yield [
+      'a planned node stays in use',
+      {
+        repaired: hasFailed && (hosts(broken) || hosts(tied)),
+        pausesOnFailure: by === 'apply' && hasFailed && rest.hasRun,
+        unseenWork: drawn.hidesEvents && history.all('placed').some(({ workS }) => workS > 600),
+        poolBudget: poolBudget === '0' || (poolBudget && hosts(tied)),
+      },
+    ];
+  }
+}
+
 function* servesGoal(history: History, drawn: Drawn): Iterable<Finding> {
   const { by, goal = 'save', nodes } = drawn;
   const { untilRest } = history;
@@ -141,14 +213,15 @@ function* servesGoal(history: History, drawn: Drawn): Iterable<Finding> {
     Number(a === b) + 10 * Number((nodes[a]?.[1] ?? 0) === (nodes[b]?.[1] ?? 0));
   const crowding = ({ placed }: State): number =>
     sum(Object.values(placed).flatMap((hosts) => hosts.flatMap((a) => hosts.map((b) => nearness(a, b)))));
+  const traffic = ({ crossing }: State): number => sum(statedCalls(drawn).map((i) => crossing[i]));
   const during = history.after(start);
   const isMet = {
     save: () =>
       bill(end) < bill(start) ||
       (by === 'agent' && (bill(end) === bill(start) || history.has('closed', 'signal'))),
-    rebalance: () => crowding(end) <= crowding(start) || sum(end.crossing) < sum(start.crossing),
+    rebalance: () => crowding(end) <= crowding(start) || traffic(end) < traffic(start),
     'make-room': () => end.placed['large'].length > start.placed['large'].length,
-    hybrid: () => history.all('command').some(({ crossing }) => sum(end.crossing) <= sum(crossing) + 0.01),
+    hybrid: () => history.all('command').some((command) => traffic(end) <= traffic(command) + 0.01),
   };
   if (goal === 'make-room' && exit.code === 0 && exit.placed['large'].length === 0)
     yield ['no room is made, and the run exits with 0'];
@@ -157,7 +230,7 @@ function* servesGoal(history: History, drawn: Drawn): Iterable<Finding> {
     `the goal ${goal} is missed`,
     goal === 'hybrid'
       ? { pausesOnLimit: exit.hasRun, brokenByOthers: movedByOthers(during, CALLS.flat()) }
-      : { repaired: during.isTroubled || history.has('died') },
+      : { repaired: losesRoom(history) || during.failedStarts.length > 0 },
   ];
 }
 
@@ -167,4 +240,5 @@ export const RULES: Record<string, RunPromise> = {
   keepsRoom,
   rollsBack,
   servesGoal,
+  savesTheRest,
 };

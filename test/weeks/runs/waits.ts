@@ -5,13 +5,15 @@ import { ApiError } from '../../../client/cluster/api-error.ts';
 import { apply } from '../../../client/commands/apply.ts';
 import { drain } from '../../../client/commands/drain.ts';
 import { resume } from '../../../client/commands/resume.ts';
+import { rollback } from '../../../client/commands/rollback.ts';
 import { clock } from '../agent.ts';
 import { MINUTE } from '../cluster.ts';
 import { PLAN_ENDED, type Story } from '../marks/site.ts';
+import type { App } from '../ordinary/apps.ts';
 import { type Apps, type Nodes, PINNED, type Scene, story } from '../rules/scene.ts';
 import { Client } from './client.ts';
-import { failedStatus } from './disturbances.ts';
 import { STORE } from './draw.ts';
+import { failedStatus } from './kubelets.ts';
 import { networkOf } from './network.ts';
 
 const NODES: Nodes = { a: [5], b: [4], x: [1] };
@@ -84,6 +86,46 @@ export const WAITS: readonly Story[] = [
       await site.wait(10, () => scene.at('db') !== 'b');
       assert.notEqual(scene.at('db'), 'b');
     }),
+  ),
+  ...(
+    [
+      ['a crash ends with its workload', 'CrashLoopBackOff', 'docker.io', false],
+      ['a failed pull from another registry ends with its workload', 'ImagePullBackOff', 'quay.io', false],
+      [
+        "a failed pull holds its registry's pods after its workload is gone",
+        'ImagePullBackOff',
+        'docker.io',
+        true,
+      ],
+    ] as const
+  ).map(([name, how, registry, isHeld]) =>
+    story(name, NODES, { ...SHOP, api: ['a', 1000, { registry }] }, async (scene) => {
+      const { site } = scene;
+      const { cluster } = site;
+      cluster.failureOf = ({ app }) => (app.name === 'api' ? failedStatus(how) : undefined);
+      await site.startAgent({}, POLICY);
+      await site.until(PLAN_ENDED);
+      site.agent.kill();
+      cluster.uninstall(cluster.apps.get('api') as App);
+      clock.now += 30 * 1440 * MINUTE;
+      site.agent.restart();
+      await site.wait(12, () => scene.at('db') === 'x');
+      assert.equal(scene.at('db'), isHeld ? 'b' : 'x');
+      await scene.start('late', 'x', 100);
+      await site.until(() => scene.at('db') === 'x');
+    }),
+  ),
+  story(
+    'no resume calls a run done on a limit that it broke',
+    { a: [5], b: [5], s: [1], x: [1, 1] },
+    { web: ['a', 3000], api: ['b', 3000], big: ['s', 4500, PINNED], log: SHOP['log'] },
+    async (scene) => {
+      await scene.plan('--latency-in end --network', networkOf([['web', 'api']], [0]));
+      await scene.apply('--slots=1');
+      await scene.start('late', 'x', 4000, PINNED);
+      assert.deepEqual([await scene.run(resume), await scene.run(resume), scene.site.hasRun], [1, 1, true]);
+      assert.deepEqual([await scene.run(rollback), scene.at('web'), scene.at('api')], [0, 'a', 'b']);
+    },
   ),
   story(
     'a failed restart stays where it is if its old node is full',

@@ -1,0 +1,27 @@
+import { isUp, nameOf } from '../cluster.ts';
+import type { OrdinaryCluster } from './cluster.ts';
+
+export interface PoolState {
+  /** How many nodes may be disrupted at once. */
+  readonly limit: number;
+  /** The nodes that are being deleted, or are not Ready. */
+  readonly disrupted: readonly string[];
+}
+
+/**
+ * A NodePool's budget as Karpenter counts it. A percentage is rounded up, and a node whose instance is terminating
+ * no longer counts. In the model, only such a node has a NodeClaim of its name.
+ */
+export function poolStateOf({ nodes, store }: OrdinaryCluster, budget: string): PoolState {
+  const terminating = new Set(store.all('nodeclaims').map(({ metadata }) => metadata?.name));
+  const counted = nodes.filter((node) => !terminating.has(nameOf(node)));
+  const value = Number.parseInt(budget, 10);
+  return {
+    limit: budget.endsWith('%') ? Math.ceil((value * counted.length) / 100) : value,
+    disrupted: counted.filter((node) => node.metadata?.deletionTimestamp || !isUp(node)).map(nameOf),
+  };
+}
+
+export function exceedsBudget({ limit, disrupted }: PoolState, nodes: readonly string[]): boolean {
+  return new Set([...disrupted, ...nodes]).size > Math.max(limit, disrupted.length);
+}

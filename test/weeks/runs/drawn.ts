@@ -1,0 +1,146 @@
+/** The description of a run that `play.ts` can play. */
+import type { Apps, Nodes } from '../rules/scene.ts';
+
+export const CHANGES = [
+  'scale-up',
+  'scale-down',
+  'rollout',
+  'new-app',
+  'fill',
+  'restart',
+  'job',
+  'new-node',
+  'cordon',
+  'lost-node',
+  'flap',
+] as const;
+export const FAILURES = [
+  'ImagePullBackOff',
+  'ContainerCreating',
+  'CrashLoopBackOff',
+  'unready',
+  'rejected',
+] as const;
+
+export type Change = (typeof CHANGES)[number];
+export type StartFailure = (typeof FAILURES)[number];
+export type Blip = 'webhook' | 'api' | 'lost-answer';
+export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'kill';
+
+/** A step of the person, the first broken limit or eviction, or the run's nth new pod, restart or write. */
+export type Moment =
+  'plan' | 'start' | 'stopped' | 'split' | 'eviction' | `${'pod' | 'restart' | 'write'} ${number}`;
+
+export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
+  | {
+      readonly do: 'fail';
+      readonly how: StartFailure;
+      /** A workload, a node, a registry, `all`, `target`, or `elsewhere` than on the workload's first nodes. Of several words, all must apply. */
+      readonly where: string;
+      readonly sparesOwners?: boolean;
+      readonly forS?: number | undefined;
+    }
+  | { readonly do: 'pause' | 'health' | 'switch'; readonly forS?: number | undefined }
+  | { readonly do: 'signal'; readonly name: Signal }
+  | {
+      readonly do: 'blip';
+      readonly of: Blip;
+      readonly forS: number;
+      /** How long a webhook's call hangs before it fails. */
+      readonly timeoutS?: number;
+    }
+  | { readonly do: 'change'; readonly change: Change; readonly app: string; readonly node: string }
+  | {
+      readonly do: 'outage';
+      readonly of: 'node' | 'zone' | 'notice';
+      readonly where: 'source' | 'target' | 'any';
+      readonly choice: number;
+      readonly staleS: number;
+      readonly forS?: number | undefined;
+    }
+  | { readonly do: 'slow'; readonly startS: number }
+);
+
+interface Settings {
+  readonly pack?: boolean;
+  readonly keepLatency?: boolean;
+  readonly latencyIn?: 'end';
+  readonly headroom?: object;
+  readonly excludeWorkloads?: string[];
+  readonly excludeNodes?: string[];
+  readonly maxMoves?: number;
+  readonly restarts?: string;
+  readonly allowRecreate?: boolean;
+  readonly reserve?: string;
+  readonly replicasPerSlot?: number;
+  readonly nodesPerSlot?: number | string;
+}
+
+export interface Traits {
+  /** Without it, each pod draws its own time. */
+  readonly startS?: number | undefined;
+  /** The time to pull its image to a node that lacks it, to attach its volume, and to apply its `fsGroup`. */
+  readonly pullS?: number;
+  readonly attachS?: number;
+  readonly chownS?: number;
+  /** The time that its startup probe allows. */
+  readonly probeMin?: number | undefined;
+  /** Whether a new pod spends its start between two init containers. */
+  readonly hasInit?: boolean;
+  readonly hasService?: boolean;
+}
+
+export interface Layout {
+  readonly nodes: Nodes;
+  readonly apps: Apps;
+}
+
+/** What happens between the agent's first plan and its run, in approve mode. */
+export interface Approves {
+  /** Whether the approval comes before the delay and the changes. */
+  readonly isEarly: boolean;
+  readonly delayDays: number;
+  /** Whether the plan predates the drawn exclusions and limits. */
+  readonly hasNewSettings: boolean;
+  /** Whether a pod that must restart arrives on one of its nodes. */
+  readonly hasNewMember: boolean;
+  readonly change?: Disturbance | undefined;
+  readonly rejects?: 'waiting' | 'running' | undefined;
+}
+
+export interface Drawn extends Layout {
+  readonly by: 'apply' | 'agent' | 'drain' | 'evict-rest';
+  /** Of the plan for `apply`. By default it saves money. */
+  readonly goal?: 'evacuate' | 'rebalance' | 'make-room' | 'hybrid' | undefined;
+  readonly drained?: readonly string[];
+  readonly traits?: Readonly<Record<string, Traits>>;
+  readonly settings: Settings;
+  /** The calls that must stay within a zone, by their index in `CALLS`. */
+  readonly limited?: readonly number[];
+  /** Whether Karpenter owns the nodes, so that a run can delete them. */
+  readonly removes?: boolean;
+  /** A sweeper on standby cleans up, but holds no lease. With `gates`, the cluster also has Restow's admission policy. */
+  readonly sweeper?: 'standby' | 'elected' | 'gates' | undefined;
+  /** Minutes until the maintenance window closes. */
+  readonly windowMin?: number | undefined;
+  readonly soakMin?: number | undefined;
+  readonly stop?: '--slots=1' | '--commit' | undefined;
+  readonly timeoutS?: number;
+  /** Further flags of the first command. */
+  readonly flags?: readonly string[];
+  /** The `nodes` of the NodePool's disruption budget. */
+  readonly poolBudget?: string;
+  /** How long a webhook takes to admit each pod that Restow creates. After ten seconds, the call fails. */
+  readonly webhookS?: number | undefined;
+  /** Whether Restow lacks the permission to list Events. */
+  readonly hidesEvents?: boolean;
+  /** On each further day, a new pod starts on every node, and the agent works again. */
+  readonly days?: number;
+  /** The further pods that a quota allows. */
+  readonly sparePods?: number | undefined;
+  readonly events: readonly Disturbance[];
+  /** What the person does with a run that has stopped, and after how long. An agent is away for as long. */
+  readonly sequel?: 'resume' | 'abort' | 'rollback' | 'rollback --slots=1';
+  readonly sequelS?: number;
+  readonly approves?: Approves | undefined;
+}

@@ -1,0 +1,87 @@
+/** The limits on a run's pace. They are judged by the nodes that lose pods, whatever the journal calls a slot. */
+import { MINUTE } from '../cluster.ts';
+import { exceedsBudget } from '../ordinary/pool-budget.ts';
+import type { Drawn } from './drawn.ts';
+import type { Finding } from './exceptions.ts';
+import type { Entry, History } from './history.ts';
+import type { RunPromise } from './promises.ts';
+
+interface Batch {
+  readonly begin: Entry<'batch'>;
+  readonly sources: readonly string[];
+  readonly lastMoveAt: number;
+}
+
+/** The batches that took a pod off its node, except those of a rollback. */
+function batchesOf(history: History): Batch[] {
+  return history.all('batch').flatMap((begin) => {
+    const own = history.before(history.after(begin).all('batch', 'run')[0]).after(begin);
+    const added = new Set(own.all('placed').map(({ uid }) => uid));
+    const left = own
+      .all('gone', 'stop')
+      .filter(
+        (each) =>
+          !added.has(each.uid) && each.node && (each.is === 'gone' ? each.hasDeletionCost : !each.isCopy),
+      );
+    if (left.length === 0 || history.before(begin).isBack) return [];
+    return { begin, sources: left.map(({ node }) => node), lastMoveAt: left[left.length - 1].at };
+  });
+}
+
+/** Yields a finding if these batches drain more nodes than one slot may. */
+function* asOneSlot(
+  how: string,
+  batches: readonly Batch[],
+  history: History,
+  { settings }: Drawn,
+): Iterable<Finding> {
+  const { nodesPerSlot = 1 } = settings;
+  const width = Math.max(
+    nodesPerSlot === '100%' ? Infinity : Number(nodesPerSlot),
+    history.last('planned')?.widestSlot ?? 0,
+  );
+  const sources = new Set<string>();
+  for (const batch of batches) {
+    const { size } = sources;
+    for (const node of batch.sources) sources.add(node);
+    if (size > 0 && sources.size > Math.max(size, width)) yield [how, { midBatch: batch.begin.isSplit }];
+  }
+}
+
+function* keepsSlotLimit(history: History, drawn: Drawn): Iterable<Finding> {
+  if (drawn.stop !== '--slots=1') return;
+  const [exit] = history.all('exit');
+  yield* asOneSlot(
+    '--slots=1 drains the nodes of several slots',
+    batchesOf(history.before(exit)),
+    history,
+    drawn,
+  );
+}
+
+function* soaks(history: History, drawn: Drawn): Iterable<Finding> {
+  if (!drawn.soakMin) return;
+  const stretches: Batch[][] = [];
+  for (const batch of batchesOf(history)) {
+    const last = stretches.at(-1)?.at(-1);
+    const isNewRun = history.before(batch.begin).after(last?.begin).has('run');
+    if (!last || isNewRun || batch.begin.at - last.lastMoveAt >= drawn.soakMin * MINUTE) stretches.push([]);
+    stretches.at(-1)?.push(batch);
+  }
+  for (const batches of stretches)
+    yield* asOneSlot('a run turns to other nodes without a soak', batches, history, drawn);
+}
+
+function* keepsPoolBudget(history: History): Iterable<Finding> {
+  let underWay: readonly string[] = [];
+  for (const { begin, sources } of batchesOf(history)) {
+    // A budget is asked before a node's drain begins, and Karpenter too goes on with a drain after that.
+    if (begin.pool && exceedsBudget(begin.pool, sources) && sources.some((node) => !underWay.includes(node)))
+      yield ["a batch exceeds the NodePool's budget"];
+    underWay = sources;
+  }
+  for (const { node, pool } of history.all('deleted'))
+    if (pool && exceedsBudget(pool, [node])) yield ["a deletion exceeds the NodePool's budget"];
+}
+
+export const PACE: Record<string, RunPromise> = { keepsSlotLimit, soaks, keepsPoolBudget };
