@@ -39,9 +39,9 @@ function wordedFor(reader: Reader, given: Report): Report {
 }
 
 /** The settings of the plan that the report suggests in place of its own. */
-function suggested({ steps, roomOffer, gradualMove, reader }: Report): string {
+function suggested({ steps, roomOffer, gradualMove, fasterCalls, reader }: Report): string {
   const { flags = [] } =
-    steps.slice(1).find(({ status }) => status === 'saves') ?? roomOffer ?? gradualMove ?? {};
+    steps.slice(1).find(({ status }) => status === 'saves') ?? roomOffer ?? gradualMove ?? fasterCalls ?? {};
   return settingNames(reader, ...flags);
 }
 
