@@ -7,6 +7,7 @@ import { throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
 import type { Next, Step } from '../decide/step.ts';
+import { BY, lookUp } from '../observe/indexes.ts';
 import { controllerOf, isGated, isLive, uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
 import { act } from './act.ts';
@@ -16,7 +17,7 @@ import { act } from './act.ts';
  * replace a failed pod.
  */
 export async function releaseStranded(batch: BatchContext, groups: readonly Group[]): Promise<void> {
-  const gated = [...batch.pods.all].filter((pod) => isGated(pod) && isLive(pod));
+  const gated = lookUp(batch.pods, BY.node, '').filter((pod) => isGated(pod) && isLive(pod));
   if (gated.length === 0) return;
   const byController = Map.groupBy(gated, (pod) => controllerOf(pod)?.uid);
   for (const group of groups)
@@ -57,8 +58,7 @@ function wantedByOwner(
 ): readonly Pod[] {
   const owner = deployments.get(group.deployment ?? '');
   if (owner === undefined || gated.length === 0) return gated;
-  const isOwn = (pod: Pod) => controllerOf(pod)?.uid === group.controller.uid;
-  const live = [...pods.all].filter((pod) => isOwn(pod) && isLive(pod)).length;
+  const live = lookUp(pods, BY.controller, group.controller.uid).filter(isLive).length;
   const wanted = (owner.spec?.replicas ?? 1) - (surgeOf(owner)?.extra ?? 0);
   return gated.slice(0, Math.max(0, wanted - (live - gated.length)));
 }

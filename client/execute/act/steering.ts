@@ -7,7 +7,8 @@ import { throwUnlessDenied } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context.ts';
 import { obstacleFor } from '../guard/node-fit.ts';
 import { isSteering, setTaint } from '../nodes/steering-taint.ts';
-import { controllerOf, isLive, isReady, moveOf, uidOf } from '../observe/pods.ts';
+import { BY, lookUp, podsInGroup } from '../observe/indexes.ts';
+import { isLive, isReady, moveOf, uidOf } from '../observe/pods.ts';
 import { type Group, podMovesOf } from '../plan/group.ts';
 
 /** Where more nodes have room, the scheduler scores only a sample, which may lack the target. */
@@ -23,7 +24,7 @@ export async function whileSteering(
   const { kube, lease, nodes, pods } = batch;
   const groups = all.filter(({ way: method }) => method === 'evict');
   if (groups.length === 0) return work();
-  const live = [...pods.all].filter(isLive);
+  const live = groups.flatMap((group) => podsInGroup(pods, group)).filter(isLive);
   const moves = groups.flatMap(podMovesOf).filter(({ id, uid }) => {
     const isStaying = stage === 'undo' && live.some((pod) => uidOf(pod) === uid);
     return !isStaying && !live.some((pod) => moveOf(pod) === id && isReady(pod));
@@ -65,9 +66,7 @@ function nodesWithRoom(
     live.filter((pod) => !originals.has(uidOf(pod))),
     ({ spec }) => spec?.nodeName,
   );
-  const examples = evicted.map(({ controller }) =>
-    live.find((pod) => controllerOf(pod)?.uid === controller.uid),
-  );
+  const examples = evicted.map(({ controller }) => lookUp(pods, BY.controller, controller.uid).find(isLive));
   const hasRoom = (node: Node) =>
     examples.some((pod) => {
       // A pod in hand would not count against itself.

@@ -4,13 +4,14 @@ import { hasPrimaryLabel, isPrimaryAmong } from '../../../src/kubernetes/pods/ro
 import { majorityLimit } from '../../../src/model/replicas/replicated-groups.ts';
 import type { BatchContext } from '../context.ts';
 import { Conflict } from '../errors.ts';
+import { BY, lookUp } from '../observe/indexes.ts';
 import { nodeNamed } from '../observe/nodes.ts';
-import { controllerOf, isLive, isReady, isSealedPod, moveOf, nameOf, uidOf } from '../observe/pods.ts';
+import { isLive, isReady, isSealedPod, moveOf, nameOf, uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
 import { recoveryEnd } from '../plan/members.ts';
 
 function podsOf({ pods }: Pick<BatchContext, 'pods'>, controllers: readonly string[]): Pod[] {
-  return [...pods.all].filter((pod) => isLive(pod) && controllers.includes(controllerOf(pod)?.uid ?? ''));
+  return lookUp(pods, BY.controller, ...controllers).filter(isLive);
 }
 
 /** A successor that must recover before the next member goes. */

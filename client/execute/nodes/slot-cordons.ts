@@ -1,8 +1,9 @@
 import type { BatchContext } from '../context.ts';
 import { idleNodes } from '../end-run.ts';
 import type { Journal } from '../journal/journal.ts';
+import { BY, lookUp } from '../observe/indexes.ts';
 import { nodeNamed } from '../observe/nodes.ts';
-import { controllerOf, isLive } from '../observe/pods.ts';
+import { isLive } from '../observe/pods.ts';
 import { approvalOf, movesOf } from '../plan/approval.ts';
 import type { Group } from '../plan/group.ts';
 import { isUnneeded } from './emptied-label.ts';
@@ -23,8 +24,7 @@ export function nodesToCordon(
   // An only replica gets the same care, because it misses its gate if the client stops.
   const mayStray = ({ way: method, controller }: Group): boolean =>
     method === 'evict' ||
-    (method === 'recreate' &&
-      [...pods.all].filter((pod) => isLive(pod) && controllerOf(pod)?.uid === controller.uid).length < 2);
+    (method === 'recreate' && lookUp(pods, BY.controller, controller.uid).filter(isLive).length < 2);
   if (!underWay?.groups.some(mayStray))
     return [...closing.intersection(new Set(rest[0].moves.map(({ from }) => from))).difference(targets)];
   // A cordon would restart Cluster Autoscaler's wait for an unneeded node, which the scheduler avoids anyway.

@@ -1,10 +1,12 @@
 import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { Kube } from '../../cluster/kube.ts';
+import type { Mirror } from '../../cluster/mirror.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { Conflict } from '../errors.ts';
 import type { Group } from '../plan/group.ts';
-import { controllerOf } from './pods.ts';
+import { lookUp } from './indexes.ts';
+import { controllerOf, nameOf } from './pods.ts';
 
 /** Whether an owner has exactly its desired replicas, all updated, and all but `unready` of them Ready. */
 export function isSettled({ metadata, spec, status }: Deployment | StatefulSet, unready = 0): boolean {
@@ -31,12 +33,14 @@ export async function isOfOneVersion(kube: Kube, { title, namespace, controller 
   throw new Conflict(`${title}: a new version is being rolled out`);
 }
 
+/** The Deployment that owns the pod's ReplicaSet, as `namespace/name`. */
+export function deploymentOf(pod: Pod): string | undefined {
+  const { name = '' } = controllerOf(pod) ?? {};
+  const suffix = `-${pod.metadata?.labels?.['pod-template-hash']}`;
+  return name.endsWith(suffix) ? `${pod.metadata?.namespace}/${name.slice(0, -suffix.length)}` : undefined;
+}
+
 /** The pods of all revisions of a Deployment. */
-export function podsOfDeployment(deployment: Deployment | undefined, pods: Iterable<Pod>): Pod[] {
-  const { name, namespace } = deployment?.metadata ?? {};
-  return [...pods].filter(
-    (pod) =>
-      pod.metadata?.namespace === namespace &&
-      controllerOf(pod)?.name === `${name}-${pod.metadata?.labels?.['pod-template-hash']}`,
-  );
+export function podsOfDeployment(deployment: Deployment | undefined, pods: Mirror<Pod>): Pod[] {
+  return deployment ? lookUp(pods, deploymentOf, nameOf(deployment)) : [];
 }

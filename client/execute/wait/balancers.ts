@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchContext } from '../context.ts';
 import { isLate } from '../drain/deadline.ts';
-import { copiesOf } from '../observe/copies.ts';
-import { isLive } from '../observe/pods.ts';
+import { liveCopies } from '../observe/indexes.ts';
 import { type Group, stopsFirst } from '../plan/group.ts';
 
 /** The next batch may evict a sibling of a restarted pod, so a slow load balancer must know that pod by then. */
@@ -11,9 +10,8 @@ export async function awaitBalancers(
   groups: readonly Group[],
 ): Promise<void> {
   for (const restarted = groups.filter(({ way: method }) => stopsFirst(method)); ; await sleep(1000)) {
-    const live = [...pods.all].filter(isLive);
     // The stage ended when the pods were Available, so the delays start now at the latest.
-    for (const group of restarted) await proxyDelay?.isOver([...copiesOf(group, live).values()], group);
+    for (const group of restarted) await proxyDelay?.isOver([...liveCopies(pods, group).values()], group);
     if (isLate(deadline) || !restarted.some((group) => proxyDelay?.awaitsBalancer(group))) return;
     lease.assert();
   }
