@@ -5,6 +5,7 @@ import { evacuationOf, SELECTOR_PREFIX } from '../../src/planning/settings/node-
 import { UnexpectedText } from '../../src/planning/settings/text.ts';
 import type { DrainPolicy } from '../execute/drain/policy.ts';
 import { type Flags, type FlagValues, switchFlag, UsageError, valueFlag } from '../terminal/flags.ts';
+import { secondsOf } from '../terminal/seconds.ts';
 
 export const DRAIN_FLAGS = {
   'evict-rest': switchFlag('evict the pods that cannot move, within their disruption budgets'),
@@ -45,13 +46,17 @@ export function withPlainSwitches(argv: readonly string[], flags: Flags): string
   });
 }
 
+/** As in kubectl, a negative number stands for the default. */
+const SIGNED = /^[-+]?\d{1,9}$/;
+
 export function policyOf(values: FlagValues<typeof DRAIN_FLAGS & typeof OTHER_KUBECTL_FLAGS>): DrainPolicy {
   if (values['disable-eviction'])
     throw new UsageError(
       '--disable-eviction is not supported, because deleting pods would bypass their disruption budgets',
     );
-  const grace = secondsOf('grace-period', values['grace-period']);
-  const skipWait = secondsOf('skip-wait-for-delete-timeout', values['skip-wait-for-delete-timeout']);
+  const grace = secondsOf('--grace-period', values['grace-period'], SIGNED) ?? -1;
+  const skipWait =
+    secondsOf('--skip-wait-for-delete-timeout', values['skip-wait-for-delete-timeout'], SIGNED) ?? -1;
   return {
     evictsRest: values['evict-rest'] || values.force,
     evictsBarePods: values.force,
@@ -60,12 +65,6 @@ export function policyOf(values: FlagValues<typeof DRAIN_FLAGS & typeof OTHER_KU
     skipWaitSeconds: skipWait > 0 ? skipWait : undefined,
     podSelector: values['pod-selector'] ? podSelectorOf(values['pod-selector']) : undefined,
   };
-}
-
-function secondsOf(flag: string, text = '-1'): number {
-  if (!/^[-+]?\d{1,9}$/.test(text))
-    throw new UsageError(`--${flag} must be a whole number of seconds, not ${text}`);
-  return Number(text);
 }
 
 function podSelectorOf(text: string): Evacuate {

@@ -9,6 +9,7 @@ import { Measurements } from '../../../src/network/measured-delays.ts';
 import { PLACES, type PlacedNode, Places } from '../../../src/network/places.ts';
 import { failureIn, readDocument } from '../../input/files.ts';
 import { flagHelp, oneOf, readFlags, UsageError, valueFlag } from '../../terminal/flags.ts';
+import { secondsOf } from '../../terminal/seconds.ts';
 import type { Command } from '../command.ts';
 
 const FLAGS = {
@@ -41,9 +42,8 @@ ${flagHelp(FLAGS)}`,
     const { values, positionals } = readFlags(argv, FLAGS);
     const by = oneOf('by', values.by, PLACES);
     const measure = oneOf('measure', values.measure, LATENCY_MEASURES);
-    const maxAge = values['max-age'] === undefined ? undefined : Number(values['max-age']);
-    if (maxAge !== undefined && !(maxAge >= 0))
-      throw new UsageError(`--max-age must be a number of seconds, not ${values['max-age']}`);
+    const age = values['max-age'];
+    const maxAge = Number(age) >= 0 ? Number(age) : secondsOf('--max-age', age);
     const nodes = values.nodes === undefined ? undefined : nodesFrom(values.nodes);
     if (nodes === undefined && by !== 'node') throw new UsageError(`--by ${by} needs --nodes`);
     const nowhere = nodes?.find((node) => by !== 'node' && node[by] === undefined);
