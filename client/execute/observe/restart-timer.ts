@@ -1,7 +1,8 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { ApiError } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import type { BatchContext, Timeouts } from '../context.ts';
+import type { Mirror } from '../../cluster/mirror.ts';
+import type { DrainPolicy } from '../drain/policy.ts';
 import type { Group } from '../plan/group.ts';
 import { podMovesOf, stopsFirst } from '../plan/group.ts';
 import { liveCopies } from './indexes.ts';
@@ -20,6 +21,17 @@ const READ_INTERVAL_MS = 10_000;
 /** Events that cannot be read delay a pod's return by at most this long. */
 const RETRY_MS = 60_000;
 
+interface Timeouts {
+  readonly ready: number;
+  readonly longestReady?: number;
+}
+
+interface Batch {
+  readonly kube: Kube;
+  readonly pods: Mirror<Pod>;
+  readonly drainPolicy?: DrainPolicy | undefined;
+}
+
 /** Times the starts of a batch's restarted pods. All times are by the API server's clock. */
 export class RestartTimer {
   /** Whether the client lacks the permission to list Events. */
@@ -30,11 +42,7 @@ export class RestartTimer {
   readonly #work = new Map<string, { readAt: number; workedAt: number; retryUntil?: number }>();
 
   /** Notes what gives the group's pods more time. @returns whether a kubelet has shown new work on one of them */
-  async observe(
-    { kube, pods, drainPolicy }: BatchContext,
-    group: Group,
-    timeouts: Timeouts,
-  ): Promise<boolean> {
+  async observe({ kube, pods, drainPolicy }: Batch, group: Group, timeouts: Timeouts): Promise<boolean> {
     if (!stopsFirst(group.way)) return false;
     // A ReplicaSet creates the successor at once, but the original holds its volume until it has terminated.
     if (podMovesOf(group).some(({ uid }) => isInGracePeriod(pods.get(uid) ?? {}, kube.now)))
