@@ -6,13 +6,16 @@ import { DATABASE_CALL } from './network.ts';
 
 const REGISTRIES = ['docker.io', 'docker.io', 'ghcr.io', 'quay.io'];
 /** The last one ignores SIGTERM, and is killed. */
-const USUAL_STOPS = [5, 5, 15, 25, 60, 31].map((needsS) => ({ needsS, graceS: needsS === 60 ? 90 : 30 }));
+export const USUAL_STOPS = [5, 5, 15, 25, 60, 31].map((needsS) => ({
+  needsS,
+  graceS: needsS === 60 ? 90 : 30,
+}));
 const SLOW_STOPS = [300, 300, 300, 720, 720, 3600].map((needsS) => ({ needsS, graceS: needsS }));
 const SLOW_STARTS: readonly Traits[] = [{ pullS: 780 }, { chownS: 780 }, { chownS: 200 }, { attachS: 390 }];
 
 /** A service's replicas double on their nodes. Its `maxSurge` then splits a slot into batches, and a change calls for a repair. */
 function withBatches(drawn: Drawn, { pick, chance }: Random): Drawn {
-  const { by, apps, settings, events, stop, soakMin } = drawn;
+  const { by, apps, events, stop, soakMin } = drawn;
   if (!chance(0.25) || (by !== 'apply' && by !== 'agent')) return drawn;
   const doubled: Apps = {};
   for (const [name, [hosts, cpu = 1000, more = {}]] of Object.entries(apps))
@@ -29,7 +32,6 @@ function withBatches(drawn: Drawn, { pick, chance }: Random): Drawn {
   return {
     ...drawn,
     apps: { ...apps, ...doubled },
-    settings: { ...settings, replicasPerSlot: 4 },
     stop: hasSlotLimit ? '--slots=1' : stop,
     soakMin: hasSlotLimit ? soakMin : 2,
     events: chance(0.7) && events.every((event) => event.do !== 'change') ? [...events, change] : events,

@@ -13,7 +13,7 @@ interface Batch {
 }
 
 /** The batches that took a pod off its node, except those of a rollback. */
-function batchesOf(history: History): Batch[] {
+export function batchesOf(history: History): Batch[] {
   return history.all('batch').flatMap((begin) => {
     const own = history.before(history.after(begin).all('batch', 'run')[0]).after(begin);
     const added = new Set(own.all('placed').map(({ uid }) => uid));
@@ -72,7 +72,7 @@ function* soaks(history: History, drawn: Drawn): Iterable<Finding> {
     yield* asOneSlot('a run turns to other nodes without a soak', batches, history, drawn);
 }
 
-function* keepsPoolBudget(history: History): Iterable<Finding> {
+export function* keepsPoolBudget(history: History): Iterable<Finding> {
   let underWay: readonly string[] = [];
   for (const { begin, sources } of batchesOf(history)) {
     // A budget is asked before a node's drain begins, and Karpenter too goes on with a drain after that.

@@ -61,14 +61,14 @@ export const STARTS: readonly Case[] = [
   slow('a run waits while a kubelet pulls an image', { pullS: 780 }, { sweeper: 'gates' }, ['x', 1]),
   slow('a run waits although the kubelet has thinned its Events', { chownS: 3000 }, {}, ['x', 1]),
   slow('a run waits for a volume that attaches late', { attachS: 390 }, {}, ['x', 1]),
-  slow('a pod goes back whose pull hangs for over an hour', { pullS: 3800 }, {}, ['ax', 1], 60),
+  slow('a pod goes back whose pull hangs for over an hour', { pullS: 3700 }, {}, ['ax', 1], 60),
   slow('a stated timeout ends a slow pull', { pullS: 240 }, { flags: ['--ready-timeout=180'] }, ['ax', 1], 3),
   slow('the retries of a failed pull are no work', {}, { events: [fail('x')] }, ['ax', 1], 1),
   slow(
     "without Events a slow pod goes back, and the agent names the chart's value",
     { pullS: 700 },
     { by: 'agent', hidesEvents: true },
-    ['ax', 1, /[a-z]\.\w*[eE]vents/],
+    ['ax', 1, /podEvents\.enabled/],
     10,
   ),
   also(

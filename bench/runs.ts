@@ -1,0 +1,44 @@
+/** `npm run bench -- runs`: whole runs on large, changing clusters. bench/results/runs.md has the method. */
+import { execFileSync } from 'node:child_process';
+import { oneOf, readFlags } from '../client/terminal/flags.ts';
+import { printRow } from './fleets/measure.ts';
+import { playBatch, playStops, playWholeRun } from './runs/play.ts';
+
+const { values } = readFlags(process.argv.slice(2), {
+  // Each as PART:NODES:SEED.
+  cases: {
+    type: 'string',
+    default: ['50:9101', '50:9102', '50:9103', '500:9104']
+      .map((each) => `apply:${each},agent:${each}`)
+      .join(),
+  },
+  verbose: { type: 'boolean' },
+});
+const cases = values.cases.split(',');
+
+if (cases.length > 1) {
+  // Each case has a process of its own, so that its peak memory is its own.
+  for (const each of cases)
+    execFileSync(
+      process.execPath,
+      [import.meta.filename, '--cases', each, ...(values.verbose ? ['--verbose'] : [])],
+      { stdio: 'inherit' },
+    );
+} else {
+  const [name, nodes, seed] = cases[0].split(':');
+  const part = oneOf('cases', name, ['apply', 'agent', 'batch', 'stops'] as const);
+  const shape = {
+    nodes: Number(nodes),
+    seed: Number(seed),
+    log: values.verbose ? console.log : () => undefined,
+  };
+  const figures = await (part === 'batch'
+    ? playBatch(shape)
+    : part === 'stops'
+      ? playStops(shape)
+      : playWholeRun(shape, part));
+  printRow(
+    cases[0],
+    ...Object.entries(figures).map(([key, value]) => `${key} ${Math.round(10 * value) / 10}`),
+  );
+}

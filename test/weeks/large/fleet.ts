@@ -1,0 +1,96 @@
+/** A cluster of any size in one NodePool, with the API server and the kubelets of the random test. */
+import type { EnvVar } from 'kubernetes-types/core/v1';
+import { random } from '../../generate/random.ts';
+import { isUp } from '../cluster.ts';
+import type { Site } from '../marks/site.ts';
+import { type App, drawApps } from '../ordinary/apps.ts';
+import { GROUPS } from '../ordinary/draw.ts';
+import { KARPENTER_POOL, NAMESPACE, nodePoolWith } from '../ordinary/objects.ts';
+import { evictable, type MachineType, ZONES } from '../ordinary/placement.ts';
+import { Scene } from '../rules/scene.ts';
+import { ApiServer, factsOf } from '../runs/api-server.ts';
+import { USUAL_STOPS } from '../runs/draw-times.ts';
+import type { StartFailure, Traits } from '../runs/drawn.ts';
+import { History } from '../runs/history.ts';
+import { Kubelets } from '../runs/kubelets.ts';
+import { isReplacement } from '../runs/state.ts';
+import { Wire } from './wire.ts';
+
+export const MACHINE = { type: GROUPS.get('large') as MachineType, pool: KARPENTER_POOL };
+/** `drawApps` fills 45 % of what it is given, so this fills 60 % of the nodes. */
+const FILL = 60 / 45;
+const STATEFUL_PERCENT = 2;
+/** Brings a pod to about 4 KB. */
+const ENV: EnvVar[] = Array.from({ length: 50 }, (_, i) => ({
+  name: `SETTING_${i}`,
+  value: `https://service-${i}.example.com/v1`,
+}));
+
+/** Adds nodes and drawn workloads to an empty site, and lets the scheduler place them. */
+export async function populate(site: Site, nodes: number, seed: number): Promise<Record<string, Traits>> {
+  const { cluster, store } = site;
+  const draws = random(seed);
+  const traits: Record<string, Traits> = {};
+  for (const drawn of draws.shuffled(drawApps(draws, FILL * nodes * MACHINE.type.cpu, STATEFUL_PERCENT))) {
+    const { name, kind, isCrashing } = drawn;
+    if (isCrashing) continue;
+    cluster.apps.set(name, { ...drawn, env: ENV, stop: draws.pick(USUAL_STOPS) });
+    traits[name] = { pullS: draws.pick([5, 5, 10, 30]), startS: draws.pick([5, 10, 20, 20, 45, 90]) };
+    const spec = { selector: { app: name }, ports: [{ port: 80 }] };
+    if (kind === 'Deployment')
+      store.put({ apiVersion: 'v1', kind: 'Service', metadata: { name, namespace: NAMESPACE }, spec });
+  }
+  for (let i = 0; i < nodes; i++) cluster.launch({ ...MACHINE, zone: ZONES[i % ZONES.length] }, 0);
+  cluster.startMsOf = () => 1000;
+  await site.until(() => cluster.pods.every(isUp));
+  return traits;
+}
+
+/** Records what a run does to a site, and what it asks of the API server. */
+export class Fleet {
+  readonly history = new History();
+  /** How the new pods of a workload fail, by its name. */
+  readonly broken = new Map<string, StartFailure>();
+  readonly scene: Scene;
+  readonly wire: Wire;
+
+  constructor(site: Site, traits: Readonly<Record<string, Traits>> = {}, poolBudget = '10%') {
+    const { cluster, store } = site;
+    site.sweeper = 'none';
+    store.put(nodePoolWith(poolBudget));
+    this.scene = new Scene(site);
+    new ApiServer(this.scene, { poolBudget }, this.history);
+    const kubelets = new Kubelets(cluster, traits);
+    kubelets.faultOf = ({ app }) => this.broken.get(app.name);
+    kubelets.onArrival = (pod, failure, workS) =>
+      this.history.note('placed', { ...factsOf(pod), isSteered: isReplacement(pod), failure, workS });
+    cluster.startMsOf = ({ name }) => 1000 * (traits[name]?.startS ?? 5);
+    this.wire = new Wire(store);
+  }
+
+  get deployments(): App[] {
+    return [...this.scene.site.cluster.apps.values()].filter(({ kind }) => kind === 'Deployment');
+  }
+
+  get removed(): string[] {
+    return [...new Set(this.history.all('deleted').map(({ node }) => node))];
+  }
+
+  /** The needed Ready pods that Restow has stopped without a replacement, or by deleting their node. */
+  get lostReplicas(): number {
+    const stopped = new Set(this.history.all('stop').map(({ uid }) => uid));
+    const deletedAt = new Map(this.history.all('deleted').map(({ node, at }) => [node, at]));
+    return this.history
+      .all('gone')
+      .filter(
+        ({ isLoss, hasDeletionCost, uid, node, at }) =>
+          isLoss && (hasDeletionCost || stopped.has(uid) || at >= (deletedAt.get(node) ?? Infinity)),
+      ).length;
+  }
+
+  get nodesOfBroken(): string[] {
+    return this.scene.site.cluster.hosts
+      .filter((host) => evictable(host).some(({ app }) => this.broken.has(app.name)))
+      .map(({ name }) => name);
+  }
+}
