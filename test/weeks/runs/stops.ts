@@ -12,7 +12,7 @@ import { type Apps, type Nodes, PINNED, type Scene, story } from '../rules/scene
 import { Client } from './client.ts';
 import { setStopSwitch } from './disturbances.ts';
 import { networkOf } from './network.ts';
-import { stoppingOn } from './state.ts';
+import { isCopy, stoppingOn } from './state.ts';
 
 const NODES: Nodes = { a: [6], b: [5], c: [4], x: [1], y: [1] };
 const DRAIN = ['a', 'b', 'c', '--yes'];
@@ -121,7 +121,7 @@ export const STOPS: readonly Story[] = [
         scene.site.lines.length = 0;
         assert.equal(await new Client(scene.site, abort).end(30), 0);
         assertNoneCalledEmpty(scene);
-        for (const { pod } of scene.site.cluster.stopping)
+        for (const { pod } of scene.site.cluster.stopping.filter((each) => !isCopy(scene, each.pod)))
           scene.assertSaid(new RegExp(`${pod.metadata?.name}`));
       },
     ),

@@ -26,10 +26,9 @@ const ENDS: Record<string, (scene: Scene) => Promise<unknown>> = {
   'an exclusion': ({ site }) => site.startAgent({ planning: { excludeWorkloads: ['shop/api'] } }, POLICY),
 };
 
-/** Makes api a Deployment that moves by restart, and whose pod holds its volume for 12 minutes after its eviction. */
-function stopSlowly({ site }: Scene): void {
-  const { store, cluster } = site;
-  const [put, remove, [original]] = [store.put.bind(store), store.remove.bind(store), site.podsOf('api')];
+/** Makes each Deployment move by restart. */
+function useRecreate({ site: { store } }: Scene): void {
+  const put = store.put.bind(store);
   store.put = (object, plural) =>
     put(
       object.kind === 'Deployment'
@@ -38,16 +37,6 @@ function stopSlowly({ site }: Scene): void {
       plural,
     );
   for (const each of store.all('deployments')) store.put(each);
-  store.remove = (object, plural) => {
-    if (object.metadata?.uid !== original.metadata?.uid) return remove(object, plural);
-    const deletionTimestamp = new Date(Date.now() + 60 * MINUTE).toISOString();
-    put({ ...original, metadata: { ...original.metadata, deletionTimestamp } });
-    cluster.after(12 * MINUTE, () => remove(original));
-  };
-  // A ReplicaSet replaces a terminating pod at once.
-  Object.defineProperty(cluster, 'pods', {
-    get: () => store.all('pods').filter(({ metadata }) => !metadata?.deletionTimestamp),
-  });
 }
 
 export const WAITS: readonly Story[] = [
@@ -60,9 +49,9 @@ export const WAITS: readonly Story[] = [
     story(
       `a restart's time counts from the end of its original, with a start after ${minutes} minutes`,
       { a: [5], x: [1] },
-      { api: SHOP['api'], log: SHOP['log'] },
+      { api: ['a', 1000, { stop: { needsS: 720, graceS: 3600 } }], log: SHOP['log'] },
       async (scene) => {
-        stopSlowly(scene);
+        useRecreate(scene);
         scene.site.cluster.startMsOf = () => (scene.at('api') === 'x' ? minutes * MINUTE : undefined);
         await scene.plan('--allow-recreate');
         assert.deepEqual([await scene.apply(), scene.at('api')], [code, node]);
