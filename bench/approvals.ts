@@ -8,6 +8,7 @@ const { values } = readFlags(process.argv.slice(2), {
   nodes: { type: 'string', default: '16' },
   hours: { type: 'string', default: '2,12' },
   autoscaler: { type: 'string', default: 'none' },
+  window: { type: 'boolean', default: false },
   verbose: { type: 'boolean' },
 });
 const autoscaler = oneOf('autoscaler', values.autoscaler, [
@@ -20,7 +21,7 @@ const seeds = Array.from({ length: Number(values.seeds) }, (_, i) => Number(valu
 for (const delayHours of values.hours.split(',').map(Number)) {
   const results: LateResult[] = [];
   for (const seed of seeds) {
-    const scenario = { seed, nodes: Number(values.nodes), autoscaler, delayHours };
+    const scenario = { seed, nodes: Number(values.nodes), autoscaler, delayHours, hasWindow: values.window };
     results.push(await playLateApproval(scenario, values.verbose ? console.log : () => undefined));
     console.log(JSON.stringify({ ...scenario, ...results.at(-1) }));
   }
@@ -28,6 +29,6 @@ for (const delayHours of values.hours.split(',').map(Number)) {
     results.reduce((total, each) => total + Number(each[name]), 0);
   const share = Math.round((100 * sum('delivered')) / sum('promised'));
   console.log(
-    `After ${delayHours} hours: ${sum('isApproved')} of ${seeds.length} approved, ${share} % of the saving delivered`,
+    `After ${delayHours} hours: ${sum('isApproved')} of ${seeds.length} approved, ${sum('hasStarted')} started, ${share} % of the saving delivered`,
   );
 }

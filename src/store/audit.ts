@@ -1,4 +1,4 @@
-import type { InferSelectModel } from 'drizzle-orm';
+import { gte, type InferSelectModel } from 'drizzle-orm';
 import { type Page, selectPage } from './page.ts';
 import { matching } from './rows.ts';
 import { auditEntries } from './schema/keys.ts';
@@ -9,6 +9,25 @@ export type AuditEntry = Omit<InferSelectModel<typeof auditEntries>, 'tenant'>;
 /** A statement for the batch of the audited change, so that both are written atomically. */
 export function audit({ db, tenant }: TenantStore, entry: AuditEntry): Statement {
   return db.insert(auditEntries).values({ tenant, ...entry });
+}
+
+/** Whether the policy, and no person, has approved a plan. */
+export async function wasApprovedByPolicy(
+  { db, tenant }: TenantStore,
+  plan: { id: string; createdAt: number },
+): Promise<boolean> {
+  const { actor, createdAt } = auditEntries;
+  const approvals = await db
+    .select({ actor })
+    .from(auditEntries)
+    .where(
+      matching(
+        auditEntries,
+        { tenant, action: 'approvePlan', subject: plan.id },
+        gte(createdAt, plan.createdAt),
+      ),
+    );
+  return approvals.length === 1 && approvals[0].actor === 'policy';
 }
 
 export function listAudit({ db, tenant }: TenantStore, page: Page): Promise<AuditEntry[]> {

@@ -1,5 +1,5 @@
 import { and, eq, isNotNull, type SQL, sql } from 'drizzle-orm';
-import { approveByPolicy, type LateApproval } from './approval-policy.ts';
+import { approveByPolicy, type PolicyReview } from './approval-policy.ts';
 import { jsonPair, jsonText } from './dialect.ts';
 import { deliver } from './events.ts';
 import { matching } from './rows.ts';
@@ -16,7 +16,7 @@ export function afterEnd(
   { db, tenant }: TenantStore,
   job: string,
   now: number,
-  late?: LateApproval,
+  review?: PolicyReview,
 ): Statement[] {
   const store = { db, tenant };
   const hasEnded = matching(jobs, { tenant, id: job }, isNotNull(jobs.endedAt));
@@ -101,7 +101,7 @@ export function afterEnd(
     tellOfPlan,
     deliver(store, eq(events.id, eventOf(sql`(${planned})`)), now),
     copyPlan,
-    ...approveByPolicy(store, and(hasEnded, isPlanning), now, late),
+    ...approveByPolicy(store, and(hasEnded, isPlanning), now, review),
     propose,
   ];
 }

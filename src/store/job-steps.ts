@@ -1,5 +1,5 @@
 import { and, asc, eq, inArray, isNotNull, lte, sql } from 'drizzle-orm';
-import type { LateApproval } from './approval-policy.ts';
+import type { PolicyReview } from './approval-policy.ts';
 import { databaseFault } from './fault.ts';
 import { afterEnd } from './job-end.ts';
 import type { StoredJob } from './jobs.ts';
@@ -97,7 +97,7 @@ export interface DoneStep {
   reason?: NonNullable<StoredJob['reason']>;
   /** The request digest under which a final plan is cached. */
   answers?: string | undefined;
-  late?: LateApproval | undefined;
+  review?: PolicyReview | undefined;
 }
 
 /**
@@ -127,7 +127,7 @@ export async function saveStep(
 export function stepWrites(
   { db, tenant }: TenantStore,
   { id, step }: Pick<StoredJob, 'id' | 'step'>,
-  { search, plan, answers, late, ...done }: DoneStep,
+  { search, plan, answers, review, ...done }: DoneStep,
   now: number,
   goesOn: boolean,
   others: readonly Statement[],
@@ -178,7 +178,7 @@ export function stepWrites(
     db.insert(jobEvents).values({ tenant, job: id, step: next, progress: done.progress }),
     update,
     ...writes,
-    ...(isOver ? afterEnd({ db, tenant }, id, now, late) : []),
+    ...(isOver ? afterEnd({ db, tenant }, id, now, review) : []),
   ];
 }
 

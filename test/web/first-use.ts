@@ -2,14 +2,28 @@ import assert from 'node:assert/strict';
 import { audit, button, type Cases, example, local, region, see, tile, upload } from './harness.ts';
 
 export const firstUse: Cases = {
-  async "the chart ends at the headline's saving, and overfull nodes and scores show"(page) {
+  async "the chart ends at the headline's saving"(page) {
+    const nodes = [0.1, 0.2, 0.4, 0.8].map((pricePerHour, i) => ({
+      name: `n${i}`,
+      pricePerHour,
+      allocatable: { cpu: 4 },
+    }));
+    const workloads = nodes
+      .slice(0, 3)
+      .map(({ name }) => ({ name, requests: { cpu: 1 }, replicas: { [name]: 1 } }));
+    await upload(page, 'steps.json', { nodes, workloads });
+    await see(region(page, 'Summary'), /Save 1,022 USD/);
+    const points = await region(page, 'Saving by number of moves').locator('circle').allTextContents();
+    assert.deepEqual(points, ['0 moves: 584', '1 move: 876', '2 moves: 1,022']);
+  },
+
+  async 'overfull nodes and scores show, and a chart of two points does not'(page) {
     const shop = example('shop/snapshot');
     shop.nodes.push({ ...shop.nodes[0], name: 'idle', pricePerHour: 0.8 });
     Object.assign(shop.workloads[3], { requests: { cpu: 5 }, movable: false });
     await upload(page, 'shop.json', shop);
     await see(region(page, 'Summary'), /Save 876 USD/);
-    const points = await region(page, 'Saving by number of moves').locator('circle').allTextContents();
-    assert.deepEqual([points[0], points.at(-1)], ['0 moves: 584', '2 moves: 876']);
+    assert.equal(await region(page, 'Saving by number of moves').count(), 0);
     assert.deepEqual(
       [await tile(page, 'dub-1').locator('.overfull').count(), await page.locator('.bar.overfull').count()],
       [1, 1],

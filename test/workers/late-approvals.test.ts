@@ -7,7 +7,8 @@ import { startApp } from './start-app.ts';
 
 const ROOT = '/v1/deployments/shop';
 let daysAhead = 0;
-const { app } = startApp({ now: () => 1000 + daysAhead * 86_400_000 });
+const now = (): number => 1000 + daysAhead * 86_400_000;
+const { app } = startApp({ now });
 beforeEach(() => {
   daysAhead = 0;
 });
@@ -54,7 +55,7 @@ async function propose({
   await ask('PUT', '/approval-policy', policy);
   const { id } = await ask('POST', '/plans', { options });
   await ask('PUT', '/snapshot', meanwhile);
-  await endJobs();
+  await endJobs(env.DB, now);
   return `/plans/${id}`;
 }
 
@@ -83,15 +84,161 @@ test('the stored approval names only a snapshot on which the moves were valid', 
   });
 });
 
+const AUTOMATIC = { automatic: true };
+const evacuate = (node: string) => ({ evacuate: { nodes: [node] } });
+
+/** @returns the plan's state, followed by its reason */
+async function stateOf(plan: string): Promise<string> {
+  const { state, reason } = await ask('GET', plan);
+  return `${state} ${reason}`;
+}
+
+async function claim(plan: string, repairs = true): Promise<string> {
+  await ask('POST', `${plan}/claims`, { seconds: 60, repairs });
+  return stateOf(plan);
+}
+
 test.each([
-  [/price of the node a/, cluster({ ...FULL, a: { pricePerHour: 6 } })],
+  [/save 5 per hour, .* requires 6/, cluster({ a: { pricePerHour: 1 } })],
   [/removes a, which must stay/, cluster({ ...FULL, a: { removable: false } })],
   [/save 4 per hour, .* requires 6, because the node a is gone/, cluster({ ...FULL, a: 'gone' })],
-  [/policy/, { ...cluster(FULL), clusterId: 'two' }],
-])("a policy's approval lapses: %s", async (reason, snapshot) => {
-  const plan = await propose({ policy: { automatic: true, minimumSaving: 6 } });
+])(
+  'an obstacle shows in the review, and ends an approval only at the claim: %s',
+  async (reason, snapshot) => {
+    const policy = { ...AUTOMATIC, minimumSaving: 6 };
+    const [plan, patient] = [await propose({ policy }), await propose({ policy })];
+    await ask('PUT', '/snapshot', snapshot);
+    expect((await ask('GET', `${plan}/review`)).objection).toMatch(reason);
+    expect(await claim(plan)).toMatch(new RegExp(`^lapsed .*${reason.source}`));
+    await ask('PUT', '/snapshot', cluster({ a: { pricePerHour: 5.0001 }, c: { pricePerHour: 0.9999 } }));
+    expect(await claim(patient)).toMatch(/^claimed/);
+  },
+);
+
+test.each([
+  [/^lapsed .*another cluster/, { ...cluster(), clusterId: 'two' }, 0],
+  [/^lapsed .*currency/, { ...cluster(), currency: 'EUR' }, 0],
+  [/^lapsed .*a is gone.*b is gone/, cluster({ a: 'gone', b: 'gone' }), 0],
+  [/^lapsed .*eight days/, cluster(FULL), 9],
+])('an upload ends an approval for what cannot pass: %s', async (outcome, snapshot, days) => {
+  const plan = await propose({ policy: AUTOMATIC });
+  daysAhead = days;
   await ask('PUT', '/snapshot', snapshot);
-  expect(await ask('GET', plan)).toMatchObject({ state: 'lapsed', reason: expect.stringMatching(reason) });
+  expect(await stateOf(plan)).toMatch(outcome);
+});
+
+test.each([true, false])(
+  "a changed price ends another executor's approval, beside an agent: %s",
+  async (repairs) => {
+    const plan = await propose({ repairs, policy: AUTOMATIC });
+    await ask('PUT', '/snapshot', cluster({ a: { pricePerHour: 6 } }));
+    expect(await claim(plan, false)).toMatch(/^lapsed .*price of the node a/);
+  },
+);
+
+/** A plan moves web from the rented node to the one on offer. */
+function offer(rented: number | undefined, offered: number | undefined): Snapshot {
+  const allocatable = { cpu: 4 };
+  return {
+    nodes: [
+      { name: 'rented', pricePerHour: rented, allocatable },
+      { name: 'offered', pricePerHour: offered, billedWhenEmpty: false, allocatable },
+    ],
+    workloads: [{ name: 'web', requests: { cpu: 1 }, replicas: { rented: 1 } }],
+  };
+}
+
+test.each([
+  [0.5, 0.9, false],
+  [0.5, 0.4, true],
+  [undefined, 0.3, true],
+  [0.2, undefined, false],
+])(
+  'at the prices %s and %s, a cost plan can be approved for any executor: %s',
+  async (rented, offered, approvable) => {
+    for (const repairs of [true, false]) {
+      const plan = await propose({ repairs, snapshot: offer(0.5, 0.3), meanwhile: offer(rented, offered) });
+      expect(await ask('GET', `${plan}/review`)).toMatchObject({ approvable });
+      await ask('POST', `${plan}/approve`, {});
+      expect(await stateOf(plan)).toMatch(approvable ? /^approved/ : /^proposed/);
+    }
+  },
+);
+
+test('a cluster with some estimated prices is judged at its current ones', async () => {
+  const [snapshot, meanwhile] = [0.3, 0.9].map((price) => ({
+    ...offer(0.5, price),
+    assumptions: { estimatedPrices: true as const },
+  }));
+  expect((await ask('GET', `${await propose({ snapshot, meanwhile })}/review`)).objection).toMatch(
+    /save nothing/,
+  );
+});
+
+test.each([
+  ['drain', 0.31, /^lapsed .*offered, whose price has risen from 0.3 to 0.31/],
+  ['evacuate', 0.31, /^lapsed .*offered, whose price has risen/],
+  ['drain', 0.29, /^claimed/],
+])('a plan to %s rents no node that has become dearer: %s', async (goal, price, outcome) => {
+  const plan = await propose({
+    snapshot: offer(0.5, 0.3),
+    options: { [goal]: { nodes: ['rented'] } },
+    policy: AUTOMATIC,
+  });
+  await ask('PUT', '/snapshot', offer(0.6, price));
+  expect(await claim(plan)).toMatch(outcome);
+});
+
+test('an evacuation outlasts dearer targets that are in use, and the one that it overtakes names it', async () => {
+  const [first, second] = [
+    await propose({ options: evacuate('a') }),
+    await propose({ options: evacuate('b') }),
+  ];
+  for (const plan of [first, second]) await ask('POST', `${plan}/approve`, { reason: 'Kernel patch' });
+  await ask('PUT', '/snapshot', cluster({ b: { pricePerHour: 8 }, c: { pricePerHour: 8 } }));
+  expect(await claim(first)).toMatch(/^claimed/);
+  expect(await stateOf(second)).toBe(
+    `lapsed The approval has lapsed (the plan ${first.split('/')[2]} ran first).`,
+  );
+});
+
+test.each([true, false])('a rejection binds the policy for a day, with repairs: %s', async (repairs) => {
+  const next = (options = {}) => propose({ repairs, options, policy: AUTOMATIC });
+  const earlier = await next();
+  for (const options of [{}, evacuate('a')]) await ask('POST', `${await next(options)}/reject`, {});
+  expect(await claim(earlier, repairs)).toMatch(/^lapsed .*repeats the rejected plan/);
+  expect(await stateOf(await next(evacuate('a')))).toMatch(/^approved/);
+  daysAhead = 0.99;
+  expect(await stateOf(await next())).toMatch(/^proposed/);
+  daysAhead = 1;
+  expect(await claim(await next(), repairs)).toMatch(/^claimed/);
+});
+
+test('a person may approve a plan that the policy no longer covers', async () => {
+  const plan = await propose({ policy: AUTOMATIC });
+  await ask('POST', `${await propose({ policy: AUTOMATIC })}/reject`, {});
+  expect(await ask('GET', `${plan}/review`)).toMatchObject({
+    approvable: true,
+    objection: expect.stringMatching(/rejected/),
+  });
+  await ask('POST', `${plan}/approve`, {});
+  expect(await claim(plan)).toMatch(/^claimed/);
+});
+
+test.each([false, true])('a claim needs the policy to be on, after a release: %s', async (isReleased) => {
+  const plan = await propose({ policy: AUTOMATIC });
+  if (isReleased) await claim(plan).then(() => ask('POST', `${plan}/claims/1/end`, { result: 'released' }));
+  await ask('PUT', '/approval-policy', { automatic: false });
+  expect(await claim(plan)).toMatch(/^lapsed .*switched off/);
+});
+
+test('an expired claim outlasts an upload if its renewal comes first', async () => {
+  const plan = await propose({ policy: AUTOMATIC });
+  await claim(plan);
+  daysAhead = 0.01;
+  await ask('POST', `${plan}/claims/1/renew`, { seconds: 60 });
+  await ask('PUT', '/snapshot', cluster({ a: 'gone' }));
+  expect(await stateOf(plan)).toMatch(/^claimed/);
 });
 
 test('outdated moves cannot be approved after eight days, or after another run', async () => {
@@ -139,7 +286,9 @@ test.each([
   [{ a: { labels: { team: 'web' } } }, false, 'approved'],
   [FULL, false, 'proposed'],
   [FULL, true, 'approved'],
-  [{ a: { pricePerHour: 6 } }, true, 'proposed'],
+  [{ a: { pricePerHour: 6 } }, false, 'proposed'],
+  [{ a: { pricePerHour: 6 } }, true, 'approved'],
+  [{ a: { pricePerHour: 1 } }, true, 'proposed'],
   [{ a: 'gone' as const }, true, 'proposed'],
 ])(
   'after %j during the search, with repairs: %s, a policy leaves the plan %s',

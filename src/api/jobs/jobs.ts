@@ -154,16 +154,21 @@ async function answerNew(
   return context.json(metadataOf(job), 202);
 }
 
-/** Stores a new job, and queues it unless its plan is cached. @param creation the statements that create it */
+/**
+ * Stores a new job, and queues it unless its plan is cached.
+ * @param creation the statements that create it
+ * @param mustQueue set if even a cached plan has to pass a step
+ */
 export async function submitJob(
   context: Context<AppEnv>,
   service: Service,
   id: string,
   request: PlanRequest,
   creation: [Statement, ...Statement[]],
+  mustQueue = false,
 ): Promise<void> {
   const store = storeOf(context);
-  const ending = await endFromCache(service, store, id, request);
+  const ending = mustQueue ? [] : await endFromCache(service, store, id, request);
   await store.db.batch([...creation, ...ending]);
   await (ending.length > 0 ? service.wakeEvents() : wakeJobs(context, service));
 }

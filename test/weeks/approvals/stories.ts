@@ -9,6 +9,7 @@ import { type Apps, DATABASE, LIMITED, type Nodes, PINNED, THREE } from '../rule
 import { setStopSwitch } from '../runs/disturbances.ts';
 import { PROMETHEUS, type Sample } from '../targets/service.ts';
 import { APPROVED_DRAINS } from './drains.ts';
+import { APPROVAL_ENDINGS } from './endings.ts';
 import { alert, ask } from './person.ts';
 import { approveByPolicy, freeze, NIGHT, PARTLY_POOLED, TWO_DEAR } from './setups.ts';
 import { type Team, teamStory, WEB } from './team.ts';
@@ -414,4 +415,11 @@ const ALERTS: Story[] = [
   ),
 ];
 
-export const APPROVALS: readonly Story[] = [...LATE, ...WAITING, ...ASKING, ...ALERTS, ...APPROVED_DRAINS];
+export const APPROVALS: readonly Story[] = [
+  ...LATE,
+  ...WAITING,
+  ...ASKING,
+  ...ALERTS,
+  ...APPROVED_DRAINS,
+  ...APPROVAL_ENDINGS,
+];

@@ -64,13 +64,16 @@ export class Team extends Scene {
     await this.site.wait(11);
   }
 
+  dropWorkload(name: string): void {
+    const { site } = this;
+    for (const pod of site.podsOf(name)) site.store.remove(pod);
+    site.cluster.apps.delete(name);
+  }
+
   /** Removes a node with its workloads. */
   dropNode(name: string): void {
     const { site } = this;
-    for (const each of site.appsOn(name)) {
-      for (const pod of site.podsOf(each)) site.store.remove(pod);
-      site.cluster.apps.delete(each);
-    }
+    for (const each of site.appsOn(name)) this.dropWorkload(each);
     for (const node of site.cluster.nodes.filter((each) => nameOf(each) === name)) site.store.remove(node);
     site.cluster.machines.delete(name);
   }

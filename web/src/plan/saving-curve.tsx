@@ -19,7 +19,7 @@ function partsOf({ savingCurve, slots, bill }: Plan): { moves: number; cost: str
   });
 }
 
-export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
+export function SavingCurve({ plan }: { plan: Plan }): JSX.Element | null {
   const { currency } = plan.cost;
   const { before, after } = wholeBillOf(plan);
   const all = plan.objective.moves;
@@ -29,6 +29,8 @@ export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
     ...partsOf(plan).filter(({ moves }) => moves > 0 && moves < all),
     { moves: all, cost: after },
   ];
+  // Two points only repeat the summary.
+  if (parts.length === 2) return null;
   const points = parts.map(
     ({ moves, cost }): Point => [moves, (Number(before) - Number(cost)) * HOURS_PER_MONTH],
   );

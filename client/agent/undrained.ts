@@ -1,0 +1,26 @@
+/** A script may reboot a node once its plan is applied, so the cluster decides that, and not the run's own account. */
+import type { Pod } from 'kubernetes-types/core/v1';
+import { someOf } from '../../src/planning/report/wording.ts';
+import type { Kube } from '../cluster/kube.ts';
+import { listAll } from '../cluster/resources.ts';
+import { occupies } from '../execute/nodes/retention.ts';
+
+/** Names those of the nodes that are neither gone, nor empty and cordoned. */
+export async function whyUndrained(
+  kube: Kube,
+  names: readonly string[],
+  ignorePriorityBelow: number | undefined,
+): Promise<string | undefined> {
+  if (names.length === 0) return undefined;
+  const [nodes, pods] = await Promise.all([listAll(kube, 'Node'), listAll(kube, 'Pod')]);
+  // A reboot would also kill a pod that is still stopping.
+  const runs = ({ metadata: { deletionTimestamp: _, ...metadata } = {}, ...pod }: Pod): boolean =>
+    occupies({ ...pod, metadata }, ignorePriorityBelow);
+  const inUse = new Set(pods.filter(runs).map(({ spec }) => spec?.nodeName));
+  const serving = nodes.flatMap(({ metadata: { name = '', deletionTimestamp } = {}, spec }) =>
+    names.includes(name) && (inUse.has(name) || !(spec?.unschedulable || deletionTimestamp)) ? name : [],
+  );
+  return serving.length > 0
+    ? `Not drained, so not safe to shut down: ${someOf(serving.sort(), 700)}`
+    : undefined;
+}
