@@ -36,7 +36,7 @@ export function violationsOf({ snapshot, start, options }: RunState, slots: Slot
 }
 
 const OF_CALLS: readonly Rule[] = ['latency', 'path-latency', 'replica-load'];
-const OF_SPREAD: readonly Rule[] = ['keep-spread', 'keep-majority'];
+export const OF_SPREAD: readonly Rule[] = ['keep-spread', 'keep-majority'];
 
 /**
  * The limits that the finished moves break by themselves. They hold after whole slots, but not between batches.
