@@ -2,6 +2,8 @@
  * The gate catches every new pod of a moving workload, not only the replacements. This file releases the
  * others.
  */
+
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context.ts';
@@ -23,6 +25,28 @@ export async function releaseStranded(batch: BatchContext, groups: readonly Grou
   for (const group of groups)
     for (const pod of wantedByOwner(batch, group, byController.get(group.controller.uid) ?? []))
       await act(batch, group, { do: 'release', pod }).catch(throwUnlessOutdated);
+}
+
+const POLL_MS = 1_000;
+
+/** Runs `work`, and meanwhile releases the new pods of groups that are still gated, but no longer reconciled. */
+export async function whileReleasing(
+  batch: BatchContext,
+  groups: () => readonly Group[],
+  work: () => Promise<void>,
+): Promise<void> {
+  const stop = new AbortController();
+  const releasing = (async (): Promise<void> => {
+    while (await sleep(POLL_MS, true, { signal: stop.signal }).catch(() => false))
+      // The work reports outages and a lost lease itself.
+      await releaseStranded(batch, groups()).catch(() => undefined);
+  })();
+  try {
+    await work();
+  } finally {
+    stop.abort();
+    await releasing;
+  }
 }
 
 /**

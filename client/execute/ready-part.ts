@@ -1,32 +1,34 @@
-/** A drain that gives up on a batch keeps the copies that are Ready, because their originals would be evicted next. */
-import type { Move } from '../../../src/model/plan.ts';
-import { throwUnlessOutdated } from '../../cluster/api-error.ts';
-import { act } from '../act/act.ts';
-import type { BatchContext, RunContext } from '../context.ts';
-import { reconcileGroups } from '../control-loop.ts';
-import { hasLowestCost } from '../decide/adopt/steps.ts';
-import type { Step } from '../decide/step.ts';
-import type { UnderWay } from '../journal/journal.ts';
-import { copiesOf } from '../observe/copies.ts';
-import { liveCopies, nodesOfPods, podsInGroup } from '../observe/indexes.ts';
-import { podKey } from '../observe/lookup.ts';
-import { isLive } from '../observe/pods.ts';
-import { isServing, readyNodes } from '../observe/serving.ts';
-import { type Group, stopsFirst } from '../plan/group.ts';
+/** Keeps the Ready copies of a batch in which others have failed. */
+import type { Move } from '../../src/model/plan.ts';
+import { throwUnlessOutdated } from '../cluster/api-error.ts';
+import { act } from './act/act.ts';
+import type { BatchContext, RunContext } from './context.ts';
+import { reconcileGroups } from './control-loop.ts';
+import { hasLowestCost } from './decide/adopt/steps.ts';
+import type { Step } from './decide/step.ts';
+import type { UnderWay } from './journal/journal.ts';
+import { copiesOf } from './observe/copies.ts';
+import { liveCopies, nodesOfPods, podsInGroup } from './observe/indexes.ts';
+import { podKey } from './observe/lookup.ts';
+import { isLive } from './observe/pods.ts';
+import { isServing, readyNodes } from './observe/serving.ts';
+import { type Group, stopsFirst } from './plan/group.ts';
 
 /**
  * Undoes the other moves of a batch in the stage `arrive`. The journal names them until that is done, so a crash
  * leaves the whole batch to resume or undo.
+ * @param withdrawn groups that are undone even if they are Ready
  * @returns the rest of the batch; undefined if the whole batch must be undone
  */
 export async function keepReadyPart(
   { journal, patience: timeouts }: RunContext,
   batch: BatchContext,
   underWay: UnderWay,
+  withdrawn: readonly Group[],
 ): Promise<UnderWay | undefined> {
   const parts = underWay.groups.map((whole) => ({ whole, ready: readyPart(batch, whole) }));
-  const { kept = [], dropped = [] } = Object.groupBy(parts, ({ ready }) =>
-    ready.errands.length > 0 ? 'kept' : 'dropped',
+  const { kept = [], dropped = [] } = Object.groupBy(parts, ({ whole, ready }) =>
+    ready.errands.length > 0 && !withdrawn.includes(whole) ? 'kept' : 'dropped',
   );
   if (kept.length === 0) return undefined;
   for (const { whole, ready } of kept)
