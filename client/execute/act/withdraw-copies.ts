@@ -10,7 +10,7 @@ import { withdrawalSteps } from '../decide/adopt/steps.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
 import { wantedPods } from '../guard/needed-pods.ts';
 import { removedBy } from '../guard/removal.ts';
-import { controllerOf, isLive, isReady, isSpareCopy, moveOf } from '../observe/pods.ts';
+import { controllerOf, isLive, isReady, isSpareCopy, moveOf, podsIn } from '../observe/pods.ts';
 import { asObserved, DETECTION_SPREAD_MS, isFailureFresh, readyNodes } from '../observe/serving.ts';
 import { rolloutOf } from '../observe/watcher.ts';
 import type { Group } from '../plan/group.ts';
@@ -56,7 +56,10 @@ export async function withdrawCopies(kube: Kube, all: readonly Group[]): Promise
   const end = performance.now() + TIMEOUT_MS;
   for (let wroteAt = performance.now(); performance.now() < end; await sleep(INTERVAL_MS)) {
     const [pods, nodes, deployments] = await Promise.all([
-      listAll(kube, 'Pod'),
+      podsIn(
+        kube,
+        groups.map(({ namespace }) => namespace),
+      ),
       listAll(kube, 'Node'),
       listAll(kube, 'Deployment'),
     ]);

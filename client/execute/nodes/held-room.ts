@@ -9,11 +9,10 @@ import { counted } from '../../../src/model/values/counted.ts';
 import { ApiError, throwUnlessDenied } from '../../cluster/api-error.ts';
 import { type Collected, collect } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
 import { ROOM } from '../names.ts';
-import { ownersOf } from '../observe/lookup.ts';
-import { controllerOf, isLive, nameOf, podPath, uidOf } from '../observe/pods.ts';
+import { namespaceOf, ownersOf } from '../observe/lookup.ts';
+import { controllerOf, isLive, nameOf, podPath, podsIn, uidOf } from '../observe/pods.ts';
 import { type Approval, approvalOf } from '../plan/approval.ts';
 import type { RunRoom } from '../plan/room.ts';
 import { markNode } from './apply-marks.ts';
@@ -137,8 +136,9 @@ export async function releaseRoom({
     room,
     (workload) => podsOf(collected.all('Pod'), members.get(workload), at).waiting,
   );
+  const namespaces = room.pods.map(namespaceOf);
   const observe = async () => {
-    const all = await listAll(kube, 'Pod');
+    const all = await podsIn(kube, namespaces);
     return room.pods.map(({ workload, nodes }) => {
       const { started, waiting } = podsOf(all, members.get(workload), at);
       // A pod may have been deleted, or have started before the run.
