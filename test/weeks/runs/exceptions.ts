@@ -31,6 +31,7 @@ export const EXCEPTIONS = {
   drainRefuses: [MAINTENANCE, 'If any other pod cannot move, it changes nothing'],
   drainBudgets: [MAINTENANCE, 'evicts the others within their disruption budgets'],
   drainExclusion: [MAINTENANCE, 'Stays, so the drain is refused'],
+  slowPod: [RUNS, 'A drain fails if a pod needs longer to stop than `--timeout`'],
   drainTimeout: [MAINTENANCE, 'all moves share the first half of `--timeout`'],
   agentHolds: [AGENT, 'Any other reason to wait pauses such a run'],
   rejected: [AGENT, 'even if that leaves a latency limit broken'],
