@@ -8,12 +8,12 @@ import { fasterCalls } from '../src/planning/report/call-offers.ts';
 import { mulberry32 } from '../test/generate/random.ts';
 import { publicApps } from './call-offers/public-apps.ts';
 import { median } from './fleets/measure.ts';
-import { OUTSIDE_DATA } from './outside-data.ts';
+import { missingData, OUTSIDE_DATA } from './outside-data.ts';
 
 const SIZES = { no: [10, 15, 20, 30, 60, 100, 200, 300], yes: [10, 30, 100, 300] };
 
 if (!existsSync(join(OUTSIDE_DATA, 'apps'))) {
-  console.log(`Skipped: there are no call graphs in ${OUTSIDE_DATA}.`);
+  console.log(missingData('apps'));
   process.exit(0);
 }
 

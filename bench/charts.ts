@@ -2,9 +2,6 @@
  * `npm run bench -- charts [FIRST_SEED]`: clusters of common charts and databases, beside a model of Karpenter, with
  * and without the search for a safe placement. bench/results/charts.md has the method.
  */
-import { realpathSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { toSnapshot } from '../client/library.ts';
 import { setbacksOf } from '../src/model/check/setbacks.ts';
 import { withDefaults } from '../src/model/options/defaults.ts';
@@ -13,11 +10,11 @@ import { nodesToRemove } from '../src/model/scheduling/removable.ts';
 import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
 import { runStrategy } from '../src/solver/run-strategy.ts';
 import { checked, draft, prepare } from '../src/solver/solve.ts';
+import { drawCluster } from './charts/cluster.ts';
+import { dumpOf } from './charts/dump.ts';
+import { consolidate } from './charts/karpenter.ts';
 import { printRow } from './fleets/measure.ts';
-import { OUTSIDE_DATA } from './outside-data.ts';
 
-const generator = realpathSync(join(OUTSIDE_DATA, '../fleets/addons.mjs'));
-const { cluster, dump, drained, PEERS } = await import(pathToFileURL(generator).href);
 const engine = createEngine(loadHighsNode);
 const first = Number(process.argv[2] ?? 1);
 
@@ -28,10 +25,10 @@ async function timed<Result>(work: () => Result | Promise<Result>): Promise<[Res
   return [result, Math.round((user + system) / 1000)];
 }
 
-async function measure(seed: number, words: string[]): Promise<Record<string, number>> {
-  const made = cluster(24, seed, words);
-  const peer = drained(made, PEERS['Karpenter, deleting nodes only']);
-  const { snapshot } = toSnapshot(dump(made), { estimatePrices: true });
+async function measure(seed: number, isUntidy: boolean): Promise<Record<string, number>> {
+  const made = drawCluster(24, seed, isUntidy);
+  const peer = consolidate(made);
+  const { snapshot } = toSnapshot(dumpOf(made), { estimatePrices: true });
   const prepared = await prepare(snapshot, withDefaults(snapshot, { restarts: 'evictable' }), 'bench');
   const { problem, strategy, resolved } = prepared;
   const [run, searchMs] = await timed(() => runStrategy(problem, strategy, resolved.workLimit, engine));
@@ -56,13 +53,13 @@ async function measure(seed: number, words: string[]): Promise<Record<string, nu
   };
 }
 
-for (const words of ['data karpenter', 'data untidy karpenter']) {
+for (const kind of ['tidy', 'untidy']) {
   const totals: Record<string, number> = {};
   for (let seed = first; seed < first + 10; seed++) {
-    const row = await measure(seed, words.split(' '));
+    const row = await measure(seed, kind === 'untidy');
     for (const [name, value] of Object.entries(row)) totals[name] = (totals[name] ?? 0) + value;
     if (seed === first) printRow('cluster', 'seed', ...Object.keys(row));
-    printRow(words, seed, ...Object.values(row));
+    printRow(kind, seed, ...Object.values(row));
   }
-  printRow(words, 'all', ...Object.values(totals));
+  printRow(kind, 'all', ...Object.values(totals));
 }

@@ -2,7 +2,7 @@
  * `npm run bench -- make-room [SEED…]`: `makeRoom` on replayed GPU traces, and consolidation of shared cards, each beside
  * a greedy. bench/results/make-room.md has the method.
  */
-import { readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { embedded } from '../client/planner/embedded.ts';
@@ -14,12 +14,16 @@ import { toProblem } from '../src/model/to-problem.ts';
 import { Layout, type RoomProblem } from '../src/solver/room/layout.ts';
 import { random } from '../test/generate/random.ts';
 import { printRow } from './fleets/measure.ts';
-import { OUTSIDE_DATA } from './outside-data.ts';
+import { missingData, OUTSIDE_DATA } from './outside-data.ts';
 
 const [GPU, SHARE] = ['nvidia.com/gpu', 'example.com/gpu-milli'];
 const { SETS } = await import(pathToFileURL(realpathSync(join(OUTSIDE_DATA, 'production/convert.mjs'))).href);
 
 function records(file: string): Record<string, number>[] {
+  if (!existsSync(join(OUTSIDE_DATA, 'alibaba', file))) {
+    console.log(missingData('alibaba'));
+    process.exit(0);
+  }
   const [head, ...rows] = readFileSync(join(OUTSIDE_DATA, 'alibaba', file), 'utf8')
     .trim()
     .split(/\r?\n/);

@@ -5,3 +5,34 @@ export const OUTSIDE_DATA = join(
   process.env['RESTOW_SHARED'] ?? join(import.meta.dirname, '../../shared'),
   'data',
 );
+
+const tianchi = (table: string): string =>
+  `scheduling_preliminary_b_${table}_20180726.csv from data/preliminary_dataB_20180726.zip of github.com/konnase/tianchi`;
+const alibaba = (path: string): string => `cluster-trace-gpu-${path} of github.com/alibaba/clusterdata`;
+
+/** What belongs at each path. */
+const SOURCES = {
+  'production/bytedance-m3.json': 'dataset/M3.json of github.com/bytedance/research-cluster-dataset',
+  'production/tianchi-apps.csv': tianchi('app_resources'),
+  'production/tianchi-machines.csv': tianchi('machine_resources'),
+  'production/tianchi-instances.csv': tianchi('instance_deploy'),
+  'production/tianchi-interference.csv': tianchi('app_interference'),
+  'production/dlrm.csv': alibaba('v2025/disaggregated_DLRM_trace.csv'),
+  'alibaba/openb_node_list_all_node.csv': alibaba('v2023/csv/openb_node_list_all_node.csv'),
+  'alibaba/openb_pod_list_default.csv': alibaba('v2023/csv/openb_pod_list_default.csv'),
+  alibaba: `openb_node_list_all_node.csv and openb_pod_list_default.csv from ${alibaba('v2023/csv')}`,
+  roadef2012: 'model_a1_N.txt and assignment_a1_N.txt, for N from 1 to 5, of the ROADEF/EURO challenge 2012',
+  'packing/monaci': "the .txt files of Monaci's instances for variable-size bin packing",
+  usage:
+    'August 2013 of the trace GWA-T-12 Rnd from the Grid Workloads Archive, converted to the three tables that bench/right-sizing.ts reads',
+  apps: 'the services and calls of the applications that bench/call-offers/public-apps.ts names, transcribed from their manifests',
+  'snapshots/idynamics_socialnetwork.json':
+    'the cluster in mainController_test.ipynb and output_policy4_scheduler.log of github.com/Cloudslab/iDynamics, transcribed as bench/network/social-network.ts describes',
+};
+
+export type OutsideFile = keyof typeof SOURCES;
+
+/** Says what to download, and where to put it. */
+export function missingData(file: OutsideFile): string {
+  return `Skipped: ${join(OUTSIDE_DATA, file)} must hold ${SOURCES[file]}. Set RESTOW_SHARED to read $RESTOW_SHARED/data instead.`;
+}

@@ -3,19 +3,21 @@
  * greedy drain. bench/results/production.md has the method. Finished runs are kept in .tmp/production, per solver version.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { answerCheck } from '../src/model/check/answer.ts';
 import type { Plan } from '../src/model/plan.ts';
 import type { Snapshot } from '../src/model/snapshot.ts';
 import { SOLVER_VERSION } from '../src/solver/version.ts';
 import { median, printRow } from './fleets/measure.ts';
-import { OUTSIDE_DATA } from './outside-data.ts';
+import { dumpOf } from './production/dump.ts';
+import { MissingData } from './production/files.ts';
+import { greedyDrain } from './production/greedy.ts';
+import { traceOf } from './production/inputs.ts';
+import { snapshotOf } from './production/trace.ts';
 
-const DATA = join(OUTSIDE_DATA, 'production');
 const KEPT = join(import.meta.dirname, '../.tmp/production', SOLVER_VERSION);
 const COMMAND = join(import.meta.dirname, '../bin/restow.js');
-/** Arguments of the data's converter. `-dear` is ours: traffic between hosts at 100 times the price. */
 const INPUTS = [
   'bytedance',
   'bytedance --dump',
@@ -63,14 +65,6 @@ function node(args: string[]): { stdout: string; meter: string } {
   return { stdout, meter: output[3] ?? '' };
 }
 
-/** The scripts run only under their real path. */
-const script = (name: string): string => realpathSync(join(DATA, name));
-
-function inputOf(name: string): string {
-  const { stdout } = node([script('convert.mjs'), ...name.replace('-dear', '').split(' ')]);
-  return name.endsWith('-dear') ? stdout.replaceAll('"pricePerGB":"0.01"', '"pricePerGB":"1"') : stdout;
-}
-
 /**
  * The share of traffic that stays on a host, in two senses. Restow bills a caller's traffic only if no callee is beside
  * it. ByteDance's measure also keeps the load even, so a host's callees take no more than their share.
@@ -98,7 +92,9 @@ function localShares({ calls = [] }: Snapshot, { placement }: Plan): string {
 
 async function measure(name: string): Promise<Result> {
   const file = join(KEPT, 'input.json');
-  writeFileSync(file, inputOf(name));
+  const { trace, isDump } = traceOf(name);
+  const snapshot = snapshotOf(trace);
+  writeFileSync(file, JSON.stringify(isDump ? dumpOf(trace) : snapshot));
   const meter = `data:text/javascript,${encodeURIComponent(METER)}`;
   const run = node(['--import', meter, COMMAND, 'plan', file, '-o', 'json']);
   const plan: Plan = JSON.parse(run.stdout);
@@ -112,10 +108,12 @@ async function measure(name: string): Promise<Result> {
     seconds: (userCPUTime + systemCPUTime) / 1e6,
     megabytes: Math.round(maxRSS / 1024),
   };
-  if (name.includes('--dump')) return result;
-  const snapshot: Snapshot = JSON.parse(readFileSync(file, 'utf8'));
-  const drained = JSON.parse(node([script('drain.mjs'), file]).stdout);
-  const { recomputed } = await answerCheck(snapshot, plan.options, drained);
+  if (isDump) return result;
+  const moves = greedyDrain(trace);
+  const { valid, recomputed } = await answerCheck(snapshot, plan.options, {
+    slots: moves.length > 0 ? [{ moves }] : [],
+  });
+  if (!valid) throw new Error(`${name}: the checker refuses the greedy's plan`);
   const greedy = {
     saved: Number(recomputed.cost.savedPercent),
     moves: recomputed.objective.moves,
@@ -124,27 +122,33 @@ async function measure(name: string): Promise<Result> {
   return { ...result, greedy, ...(name.includes('-hosts') && { local: localShares(snapshot, plan) }) };
 }
 
-if (!existsSync(DATA)) console.log(`Skipped: ${DATA} does not exist.`);
-else {
-  mkdirSync(KEPT, { recursive: true });
-  const results = new Map<string, Result>();
-  printRow('Input', 'Saving %', 'Gap %', 'Moves', 'CPU s', 'Peak MB', 'Greedy: saving %, moves');
-  for (const name of process.argv.length > 2 ? process.argv.slice(2) : INPUTS) {
-    const kept = join(KEPT, `${name.replaceAll(' ', '_')}.json`);
+mkdirSync(KEPT, { recursive: true });
+const results = new Map<string, Result>();
+const missing = new Set<string>();
+printRow('Input', 'Saving %', 'Gap %', 'Moves', 'CPU s', 'Peak MB', 'Greedy: saving %, moves');
+for (const name of process.argv.length > 2 ? process.argv.slice(2) : INPUTS) {
+  const kept = join(KEPT, `${name.replaceAll(' ', '_')}.json`);
+  try {
     if (!existsSync(kept)) writeFileSync(kept, JSON.stringify(await measure(name)));
-    const result: Result = JSON.parse(readFileSync(kept, 'utf8'));
-    const { saved, gap, moves, seconds, megabytes, greedy } = result;
-    results.set(name, result);
-    const drained = greedy ? `${greedy.saved}, ${greedy.moves}${greedy.isAhead ? ' AHEAD' : ''}` : '';
-    printRow(`\`${name}\``, saved, gap, moves, Math.ceil(seconds), megabytes, drained);
-    if (greedy?.isAhead) process.exitCode = 1;
+  } catch (error) {
+    if (!(error instanceof MissingData)) throw error;
+    missing.add(error.message);
+    continue;
   }
-  // Short runs are mostly start-up, and those of dumps mostly reading.
-  const costs = [...results]
-    .filter(([name, { work }]) => work > 1e6 && !name.includes('--dump'))
-    .map(([name, { seconds, work }]) => ({ name, microseconds: (1e6 * seconds) / work }));
-  const middle = median(costs.map(({ microseconds }) => microseconds));
-  console.log('\nMicroseconds of the whole command per work unit, and their ratio to the median:');
-  for (const { name, microseconds } of costs) printRow(name, microseconds, microseconds / middle);
-  for (const [name, { local }] of results) if (local) console.log(`${name}: of the traffic, ${local}`);
+  const result: Result = JSON.parse(readFileSync(kept, 'utf8'));
+  const { saved, gap, moves, seconds, megabytes, greedy } = result;
+  results.set(name, result);
+  const drained = greedy ? `${greedy.saved}, ${greedy.moves}${greedy.isAhead ? ' AHEAD' : ''}` : '';
+  printRow(`\`${name}\``, saved, gap, moves, Math.ceil(seconds), megabytes, drained);
+  if (greedy?.isAhead) process.exitCode = 1;
 }
+for (const message of missing) console.log(message);
+// Short runs are mostly start-up, and those of dumps mostly reading.
+const costs = [...results]
+  .filter(([name, { work }]) => work > 1e6 && !name.includes('--dump'))
+  .map(([name, { seconds, work }]) => ({ name, microseconds: (1e6 * seconds) / work }));
+const middle = median(costs.map(({ microseconds }) => microseconds));
+if (costs.length > 0)
+  console.log('\nMicroseconds of the whole command per work unit, and their ratio to the median:');
+for (const { name, microseconds } of costs) printRow(name, microseconds, microseconds / middle);
+for (const [name, { local }] of results) if (local) console.log(`${name}: of the traffic, ${local}`);

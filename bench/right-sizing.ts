@@ -7,7 +7,7 @@ import { report } from '../client/library.ts';
 import { textTable } from '../client/terminal/text-table.ts';
 import type { Plan } from '../src/model/plan.ts';
 import { deployment, node } from '../test/kubernetes/objects.ts';
-import { OUTSIDE_DATA } from './outside-data.ts';
+import { missingData, OUTSIDE_DATA } from './outside-data.ts';
 
 type Size = readonly [millicores: number, mebibytes: number];
 interface Machine {
@@ -24,7 +24,7 @@ const NODE = { size: [32_000, 131_072] as Size, pods: 110, pricePerHour: 1.536 }
 
 const FOLDER = join(OUTSIDE_DATA, 'usage');
 if (!existsSync(FOLDER)) {
-  console.log('Skipped: set RESTOW_SHARED to the folder that holds data/usage.');
+  console.log(missingData('usage'));
   process.exit(0);
 }
 
