@@ -147,3 +147,17 @@ test.each([
   const plan = planOf(replicas.map((replica) => `${replica} n1>n2 recreate`));
   expect(broken('surge', snapshot, plan, options)).toEqual(expected);
 });
+
+test.each([
+  [1, "an operator's", { owner: OPERATOR }, []],
+  [3, "an operator's", { owner: OPERATOR }, []],
+  [1, "a StatefulSet's", {}, []],
+  [2, "a StatefulSet's", {}, [1, 1]],
+  [3, "a StatefulSet's", {}, [1, 1]],
+])('safe-to-evict on %d of %s pods takes no move away', async (count, _, shape, ifReplicated) => {
+  const objects = [...database(shape), consent];
+  for (const { metadata } of objects.filter(({ kind }) => kind === 'Pod').slice(0, count))
+    metadata.annotations = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
+  expect(await restartsPerSlot(objects)).toEqual([1, 1]);
+  expect(await restartsPerSlot(objects, { ...LOOSE, restarts: 'replicated' })).toEqual(ifReplicated);
+});

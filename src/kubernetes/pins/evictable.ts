@@ -20,15 +20,21 @@ export function withEvictable(
   keepsPrimary: (pod: ClusterPod) => boolean,
 ): PlacedPod[] {
   const owners = Map.groupBy(placed, ownerOf);
-  // An owner with a free pod is left alone, so that `restarts: replicated` moves what it did before.
+  // An owner with a free pod is left alone, unless `safe-to-evict` has freed that pod.
   const replicated = new Set(
     [...owners.values()]
-      .filter((all) => isReplicated(all, ({ pod, reasons }) => hasBudget(pod) && reasons.length > 0))
+      .filter((all) =>
+        isReplicated(all, ({ pod, reasons }) => hasBudget(pod) && (reasons.length > 0 || pod.isSafeToEvict)),
+      )
       .flat(),
   );
   return placed.map((one): PlacedPod => {
     const { pod, reasons } = one;
-    if (!replicated.has(one) || !reasons.every((reason) => isWaivable(reason, pod, keepsEmptyDirs)))
+    if (
+      reasons.length === 0 ||
+      !replicated.has(one) ||
+      !reasons.every((reason) => isWaivable(reason, pod, keepsEmptyDirs))
+    )
       return one;
     return hasPrimaryLabel(pod.labels) && keepsPrimary(pod)
       ? { ...one, reasons: [...reasons, { code: 'primary' }] }
