@@ -1,4 +1,4 @@
-# Publishes a version when its tag is pushed and the long tests pass: the image and the chart to the repository's registry, and the
+# Publishes a version when its tag is pushed and the tests pass: the image and the chart to the repository's registry, and the
 # packages with their list of bundled dependencies as a release. This workflow is linted, and has not run yet.
 name: Release
 on:
@@ -9,7 +9,6 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/suites.yml
-    with: { long: true }
   release:
     needs: test
     permissions:

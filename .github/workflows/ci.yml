@@ -1,0 +1,14 @@
+# Runs the seeded sample of every suite. This workflow is linted, and has not run yet.
+name: CI
+on:
+  pull_request:
+  push:
+    branches: [main]
+permissions:
+  contents: read
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+jobs:
+  test:
+    uses: ./.github/workflows/suites.yml
