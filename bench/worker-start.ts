@@ -1,8 +1,8 @@
 /** `npm run bench -- worker-start [BASELINE]`: the CPU that workerd takes to load the Worker, and for its first request. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buildWorker } from '../test/bundle/deployed.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const RUNS = 9;
@@ -23,12 +23,7 @@ type Stage = keyof typeof STAGES;
 
 /** @returns a folder with the checkout's bundle, and a configuration of workerd for each stage */
 function bundle(checkout: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'restow-start-'));
-  process.once('exit', () => rmSync(folder, { recursive: true }));
-  execFileSync(join(ROOT, 'node_modules/.bin/wrangler'), ['deploy', '--dry-run', '--outdir', folder], {
-    cwd: checkout,
-    env: { ...process.env, WRANGLER_SEND_METRICS: 'false', WRANGLER_HIDE_BANNER: 'true' },
-  });
+  const folder = buildWorker(checkout);
   const bundled = globSync('*.{js,wasm}', { cwd: folder });
   for (const [stage, source] of Object.entries(STAGES)) {
     writeFileSync(join(folder, `${stage}.js`), source);

@@ -1,5 +1,6 @@
 /** The Worker, with the peak of its live memory at `/memory`. Needs V8's flags `--expose-gc` and `--expose-statistics`. */
 import worker from '../../src/worker.ts';
+import { liveBytes } from './memory-meter.js';
 
 // biome-ignore lint/performance/noBarrelFile: the runtime looks for these classes in the entry module
 export { Courier, Dispatcher, Limiter } from '../../src/worker.ts';
@@ -9,16 +10,7 @@ let [peak, parsed] = [0, 0];
 
 /** @param {number} comingBytes are about to be allocated */
 export function sample(comingBytes = 0) {
-  // Buffers are freed only by the collection after the one that finds them dead.
-  globalThis.gc();
-  globalThis.gc();
-  const parts = Object.entries(globalThis.getV8Statistics()).filter(([name]) =>
-    /live_bytes$|external_allocated_memory$/.test(name),
-  );
-  peak = Math.max(
-    peak,
-    parts.reduce((sum, [, bytes]) => sum + bytes, comingBytes),
-  );
+  peak = Math.max(peak, liveBytes() + comingBytes);
 }
 
 // Timers do not run while a request computes, so the samples follow the text that is parsed.
