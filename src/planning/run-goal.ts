@@ -1,4 +1,5 @@
 /** The measure of each goal that is not a set of nodes to empty. The rest of a run must still improve it. */
+
 import { applyPlan } from '../model/apply-plan.ts';
 import { faultsOf } from '../model/check/faults.ts';
 import { indexSnapshot } from '../model/check/indexed-snapshot.ts';
@@ -7,6 +8,7 @@ import { Scenarios } from '../model/check/reserve-scenarios.ts';
 import { goalOf } from '../model/options/goals.ts';
 import { FAULTS } from '../model/plan/objective.ts';
 import type { Move, Plan } from '../model/plan.ts';
+import { ownerOfPart } from '../model/replicas/owners.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import { policyCost } from '../reasons/policy-cost.ts';
 import { brokenSoFar, type RunState } from '../rules/rest-of-run.ts';
@@ -49,15 +51,12 @@ export function runGoalOf({ options, objective, warnings, room, rules, traffic }
     return undefined;
   const [pending, rollouts] = [false, true].map((wanted) => [
     ...new Set(
-      room.places.filter(({ surge = false }) => surge === wanted).map(({ workload }) => ownerOf(workload)),
+      room.places
+        .filter(({ surge = false }) => surge === wanted)
+        .map(({ workload }) => ownerOfPart(workload)),
     ),
   ]);
   return { kind: 'room', pending, rollouts, nodes: [...new Set(room.places.map(({ node }) => node))] };
-}
-
-/** Pending pods get another name once a sibling runs. */
-function ownerOf(workload: string): string {
-  return workload.replace(/(\.pending[a-z0-9]*)?(\.\d+)?$/, '');
 }
 
 export interface LostGoal {
@@ -157,7 +156,7 @@ function podsWithoutRoom(
   const all = new Set(nodes.map(({ name }) => name));
   const [before, after] = [[], replay(indexed, plan)].map((moves) => new Scenarios(indexed, {}, moves, all));
   const pods = snapshot.workloads
-    .filter((each) => goal.pending.includes(ownerOf(workloadKey(each))))
+    .filter((each) => goal.pending.includes(ownerOfPart(workloadKey(each))))
     .flatMap((each) => {
       const workload = indexed.findWorkload(workloadKey(each)) as number;
       return Array.from({ length: each.pending ?? 0 }, () => ({
@@ -165,7 +164,7 @@ function podsWithoutRoom(
         volumes: indexed.workloads[workload].volumes,
       }));
     });
-  const rolling = before.rolling.filter((w) => goal.rollouts.includes(ownerOf(indexed.workloads[w].key)));
+  const rolling = before.rolling.filter((w) => goal.rollouts.includes(ownerOfPart(indexed.workloads[w].key)));
   const stuck = (scenarios: Scenarios): number => rolling.filter((w) => !scenarios.canSurge(w)).length;
   return [
     [pods.length, stuck(before)],

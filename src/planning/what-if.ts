@@ -9,6 +9,7 @@ import type { HoldFacts, WhatIfFacts } from '../model/cluster-facts.ts';
 import { LIMITS } from '../model/limits.ts';
 import { judged, refusing } from '../model/problem/repair.ts';
 import { formatUnits, unitsOf } from '../model/quantity.ts';
+import { ownerOfPart } from '../model/replicas/owners.ts';
 import { type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { counted } from '../model/values/counted.ts';
 import { boundedWarnings } from './bounded-warnings.ts';
@@ -249,7 +250,7 @@ export class WhatIf {
     const byOwner = Map.groupBy(
       workloads.filter(({ pending }) => pending),
       ({ namespace, name }) =>
-        [name, name.replace(/(\.pending)?(\.\d+)?(\.on\..*)?$/, '')]
+        [name, ownerOfPart(name.replace(/\.on\..*$/, ''))]
           .map((each) => `${namespace}/${each}`)
           .find((key) => owners.has(key)),
     );

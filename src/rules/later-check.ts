@@ -13,11 +13,11 @@ import { isSavedPlan } from '../model/plan/read.ts';
 import type { Plan, PlanClaim } from '../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../model/read-question.ts';
 import { occupiedNodes } from '../model/replicas/placement.ts';
+import { rebind } from '../model/replicas/rebind.ts';
 import { withCrossings } from '../model/scheduling/borders.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
-import { rebind } from '../planning/rebind.ts';
 import { forbiddenRemovals } from './removals.ts';
 import { type Carried, carriedBy, exclusionNow, underRules } from './under-rules.ts';
 
@@ -127,34 +127,39 @@ function requestFor(
     ...(!carried.rules && !snapshot.latency && !current.calls && { keepLatency: false }),
     exclude: exclusionNow(snapshot, plan.options.exclude, carried),
   };
-  return { snapshot, plan: claimed({ ...plan, ...(options && { options }) }, snapshot, idle) };
+  return { snapshot, plan: claimFor({ ...plan, ...(options && { options }) }, snapshot, idle) };
 }
 
 /**
  * The plan's moves, with its options resolved for the current snapshot. Its figures are dropped, since they were
  * for another.
  */
-function claimed(plan: PlanClaim, snapshot: Snapshot, idle: readonly string[]): PlanClaim {
+function claimFor(plan: PlanClaim, snapshot: Snapshot, idle: readonly string[]): PlanClaim {
   const { slots, options, reserve, room } = plan;
   const given = Options.safeParse(options).data;
+  // Invalid options pass unchanged, so that the checker names their fault.
   if (!options || !given) return { slots, ...(options && { options }) };
-  const known = new Set(snapshot.nodes.map(({ name }) => name));
-  // Spare nodes are kept like any other, whatever they cost today.
+  const places = checkableRoom(plan, snapshot);
+  // Spare nodes are kept like any other, whatever they cost today. So they move from `reserve` and `room` to `keep`.
   const spare = [...(reserve?.nodes ?? []), ...(room?.nodes ?? [])].map(({ node }) => node);
   const keep = { nodes: [...(options.keep?.nodes ?? []), ...spare, ...idle] };
   return {
     slots,
     ...(reserve && { reserve: { ...reserve, nodes: [] } }),
-    ...(room &&
-      !(options.makeRoom && options.reserve?.rollouts) &&
-      isForSamePods(room, snapshot) && {
-        room: { ...room, nodes: room.nodes.filter(({ node }) => !known.has(node)) },
-      }),
+    ...(places && { room: places }),
     options: resolveOptions(snapshot, withExistingNames(snapshot, { ...given, keep })),
   };
 }
 
-/** Places can be checked only while the same pods are pending. */
+/** The plan's places for pending pods, unless other pods may need room now. Of its spare nodes, it lists those yet to be added. */
+function checkableRoom({ room, options }: PlanClaim, snapshot: Snapshot): PlanClaim['room'] {
+  // These options also place the surge pods of blocked rollouts, and each snapshot may block other rollouts.
+  const placesSurgePods = options?.makeRoom && options.reserve?.rollouts;
+  if (!room || placesSurgePods || !isForSamePods(room, snapshot)) return undefined;
+  const existing = new Set(snapshot.nodes.map(({ name }) => name));
+  return { ...room, nodes: room.nodes.filter(({ node }) => !existing.has(node)) };
+}
+
 function isForSamePods(
   { places, unplaced }: NonNullable<PlanClaim['room']>,
   { workloads }: Snapshot,

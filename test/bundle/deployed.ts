@@ -46,7 +46,7 @@ export async function startWorker(
       handleStructuredLogs: ({ level, message }) => level === 'error' && console.error(message),
       compatibilityDate: /compatibility_date = "(.*)"/.exec(
         readFileSync(join(ROOT, 'wrangler.toml'), 'utf8'),
-      )?.[1],
+      )?.[1] as string,
       modulesRoot: folder,
       modules: [
         { type: 'ESModule', path: join(folder, 'entry.js'), contents: entry },

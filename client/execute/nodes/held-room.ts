@@ -3,8 +3,10 @@
  * cannot take the room piece by piece. After a plain uncordon the pod with the shortest back-off would win, so the
  * cordon gives way to a taint that only the intended pods tolerate. kube-scheduler binds them itself.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1';
+import { ownerOfPart } from '../../../src/model/replicas/owners.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import { ApiError, throwUnlessDenied } from '../../cluster/api-error.ts';
 import { type Collected, collect } from '../../cluster/collect.ts';
@@ -44,8 +46,7 @@ function membersOf(collected: Collected, { pods }: RunRoom, at: number): Map<str
   );
   return new Map(
     pods.map(({ workload }) => {
-      const own =
-        byOwner.get(workload) ?? byOwner.get(workload.replace(/(\.pending[a-z0-9]*)?(\.\d+)?$/, ''));
+      const own = byOwner.get(workload) ?? byOwner.get(ownerOfPart(workload));
       return [workload, new Set(own?.map(uidOf))];
     }),
   );

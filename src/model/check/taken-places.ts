@@ -1,7 +1,7 @@
 /** Pending pods start before the next failure or rollout, so their places are no part of the room for those. */
 import type { RoomPlace } from '../plan/room.ts';
 import type { Plan } from '../plan.ts';
-import { ownerKey } from '../replicas/owners.ts';
+import { isPendingPart, ownerKey, ownerOfPart } from '../replicas/owners.ts';
 import { countsOf } from '../replicas/placement.ts';
 import { withPlacedPods } from '../replicas/with-places.ts';
 import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
@@ -9,15 +9,11 @@ import { indexSnapshot } from './indexed-snapshot.ts';
 import { SimulatedScheduler } from './simulated-scheduler.ts';
 import { NOWHERE, withPending } from './would-fit.ts';
 
-/** The conversion lists an owner's pending and lost pods as a workload with this suffix. */
-const PENDING_PART = /\.pending[a-z0-9]*/;
-const ownerOf = (key: string): string => ownerKey(key.replace(PENDING_PART, ''));
-
 /** The cluster once the pods run at their places, without the lost pods that they succeed. */
 export function withPlacesTaken(given: Snapshot, places: RoomPlace[]): Snapshot {
   const failed = new Set(given.nodes.flatMap(({ name, ready }) => (ready === false ? name : [])));
   const succeeded = new Set(
-    places.flatMap(({ workload }) => (PENDING_PART.test(workload) ? ownerOf(workload) : [])),
+    places.flatMap(({ workload }) => (isPendingPart(workload) ? ownerKey(ownerOfPart(workload)) : [])),
   );
   const running = new Set(
     given.workloads.flatMap((each) =>
@@ -26,7 +22,7 @@ export function withPlacesTaken(given: Snapshot, places: RoomPlace[]): Snapshot 
   );
   const workloads = given.workloads.map((each): Workload => {
     // An owner has one rollout, for which its running part stands if it has one.
-    if (PENDING_PART.test(each.name) && running.has(ownerOf(workloadKey(each))))
+    if (isPendingPart(each.name) && running.has(ownerKey(ownerOfPart(workloadKey(each)))))
       return { ...each, rolloutPods: 0 };
     return Array.isArray(each.replicas) && succeeded.has(ownerKey(workloadKey(each)))
       ? { ...each, replicas: each.replicas.filter(({ node }) => !failed.has(node)) }

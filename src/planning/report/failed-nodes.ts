@@ -2,7 +2,7 @@
 
 import { remedyFor } from '../../kubernetes/pins/reasons.ts';
 import { billOf } from '../../model/bill/statement.ts';
-import { ownerKey, workloadsByOwner } from '../../model/replicas/owners.ts';
+import { ownerKey, ownerOfPart, workloadsByOwner } from '../../model/replicas/owners.ts';
 import { countsOf, occupiedNodes } from '../../model/replicas/placement.ts';
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
@@ -64,7 +64,7 @@ function roomPart(
   const needing = snapshot.workloads.filter((each) => !occupied.isDisjointFrom(countsOf(each)));
   const owners = new Set(needing.map((each) => ownerKey(workloadKey(each))));
   const isTheirs = ({ workload }: { workload: string }): boolean =>
-    owners.has(ownerKey(workload.replace(/\.pending[a-z0-9]*/, '')));
+    owners.has(ownerKey(ownerOfPart(workload)));
   if (!room?.places.some(isTheirs)) return 'The plan keeps no room for the pods there.';
   return `The plan keeps room for ${room.unplaced.some(isTheirs) ? 'only some of ' : ''}the pods there.`;
 }

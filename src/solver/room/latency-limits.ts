@@ -1,7 +1,14 @@
 import type { Room, RoomLimit } from '../../model/problem/room-form.ts';
 import type { Problem } from '../../model/problem.ts';
 
-/** The latency limits of pending pods, for the replicas and places of a layout. */
+/**
+ * The latency limits of pending pods, for the replicas and places of a layout.
+ *
+ * A *template* is the index of a set of equal pods: a workload's running replicas, or its pending ones. A limit has one
+ * *step* for each workload on its call or path. Its *choice* is the routing by which a caller picks among the callees,
+ * such as the nearest. A limit with a choice has two steps, caller and callee. Without one, any pod may call any in the
+ * next step.
+ */
 export class LatencyLimits {
   /** The pairs of locations that were looked up. */
   lookups = 0;
@@ -36,10 +43,12 @@ export class LatencyLimits {
     }
   }
 
+  /** The limits that have the template in one of their steps. */
   of(template: number): readonly RoomLimit[] {
     return this.#limitsOf.get(template) ?? [];
   }
 
+  /** Places pods on a node. A negative count takes them back. */
   add(template: number, node: number, count: number): void {
     const counts = this.#counts.get(template);
     if (!counts) return;
@@ -101,6 +110,7 @@ export class LatencyLimits {
     return longest;
   }
 
+  /** The longest delay from a caller's location to a callee that the routing may pick. */
   #toChosen(choice: RoomLimit['choice'], caller: number, callees: readonly number[]): number {
     const delayTo = (callee: number): number => this.delay(caller, callee);
     if (choice === 'nearest') return Math.min(...callees.map(delayTo));
