@@ -4,7 +4,7 @@ import type { Apps } from '../rules/scene.ts';
 import type { Disturbance, Drawn, Traits } from './drawn.ts';
 import { DATABASE_CALL } from './network.ts';
 
-const REGISTRIES = ['docker.io', 'docker.io', 'ghcr.io', 'quay.io'];
+export const REGISTRIES = ['docker.io', 'docker.io', 'ghcr.io', 'quay.io'];
 /** The last one ignores SIGTERM, and is killed. */
 export const USUAL_STOPS = [5, 5, 15, 25, 60, 31].map((needsS) => ({
   needsS,

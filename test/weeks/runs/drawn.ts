@@ -134,7 +134,7 @@ export interface Drawn extends Layout {
   readonly webhookS?: number | undefined;
   /** Whether Restow lacks the permission to list Events. */
   readonly hidesEvents?: boolean;
-  /** On each further day, a new pod starts on every node, and the agent works again. */
+  /** On each further day, a pod of each registry starts on every node, and the agent works again. */
   readonly days?: number;
   /** The further pods that a quota allows. */
   readonly sparePods?: number | undefined;
