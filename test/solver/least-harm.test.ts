@@ -89,6 +89,11 @@ describe.each([
     expect(await placesAfter(later, { from: { ...from, moves } })).toEqual([far, far, home]);
   });
 
+  test('a call without stress does not get longer to spare a crossing', async () => {
+    const snapshot = { ...replicated, latency, calls: [{ from: 'web', to: `db-${x}` }] };
+    expect(await placesAfter(snapshot, { evacuate: { nodes: [c] } })).toEqual([far]);
+  });
+
   test('a preference comes first', async () => {
     const preference = {
       matchFields: [{ key: 'metadata.name' as const, operator: 'In' as const, values: [x] }],

@@ -75,7 +75,13 @@ test.each<[number, Options]>([
   [2, { budgets: { nodesPerSlot: 3 } }],
   [3, { reserve: { rollouts: true, nodeLoss: true } }],
 ])('over three regions, calls cost no money, move or spread (seed %i, %j)', async (seed, options) => {
-  const snapshot = regions(18, seed);
+  const drawn = regions(18, seed);
+  // Keeping replicas in their region also shortens calls, and may cost spread. One label leaves only the calls' effect.
+  const labelled = drawn.nodes.map((node) => ({
+    ...node,
+    labels: { ...node.labels, 'topology.kubernetes.io/region': 'one' },
+  }));
+  const snapshot = { ...drawn, nodes: labelled };
   const blind = await plan(
     { ...snapshot, calls: snapshot.calls?.map(({ from, to }) => ({ from, to })) },
     options,
@@ -85,6 +91,9 @@ test.each<[number, Options]>([
   expect(near.network?.meanRoundTripMicroseconds?.after).toBeLessThan(
     Number(blind.network?.meanRoundTripMicroseconds?.after) / 2,
   );
+  const atHome = await plan(drawn, options);
+  expect([atHome.bill, atHome.objective]).toEqual([near.bill, near.objective]);
+  expect(Number(atHome.communication?.after)).toBeLessThanOrEqual(Number(near.communication?.after));
   for (const workload of snapshot.workloads) {
     const nodesIn = ({ placement }: Plan) =>
       placement.find((each) => each.workload === workloadKey(workload))?.nodes ?? {};
