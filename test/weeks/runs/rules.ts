@@ -165,6 +165,11 @@ function* savesTheRest(history: History, drawn: Drawn): Iterable<Finding> {
     [name, apps[name][2]?.registry ?? 'docker.io'].includes(fault?.where.split(' ')[0] ?? ''),
   );
   const hasFailed = untilRest.failedStarts.length > 0;
+  const isDaily = ({ app }: Entry<'placed'>): boolean => kindOf(drawn, app) === 'DaemonSet';
+  const hasOutlived = history
+    .after(history.failedStarts.findLast((each) => !isDaily(each)))
+    .all('placed')
+    .some(isDaily);
   // In a migration, the pods of each node fit on the cheap ones, whatever else has moved.
   if (
     !rest ||
@@ -180,7 +185,7 @@ function* savesTheRest(history: History, drawn: Drawn): Iterable<Finding> {
       ? history.has('closed', 'signal', 'rejected') ||
         drawn.windowMin ||
         !settings.reserve ||
-        (hasFailed && !history.has('day'))
+        (hasFailed && !hasOutlived)
       : by !== 'apply' || drawn.goal
   )
     return;
