@@ -23,6 +23,8 @@ export type Admit = (request: AdmissionRequest) => string | undefined;
 
 /** The result of an `Admit` that misses the call. */
 export const NO_ANSWER = 'no answer';
+/** The result of an `Admit` that lets the call time out, after ten seconds. */
+export const TIME_OUT = 'time out';
 
 const PATH = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
 const PROBE = { metadata: { name: 'probe' }, spec: { containers: [{ name: 'main', image: 'none' }] } };
@@ -53,6 +55,7 @@ export async function startWebhook(cluster: Cluster, admits: readonly Admit[]): 
     const isProbe = request.object.metadata?.name === 'probe';
     calls += Number(isProbe);
     const message = isProbe ? undefined : admits.map((admit) => admit(request)).find(Boolean);
+    if (message === TIME_OUT) return;
     if (message === NO_ANSWER) return void outgoing.writeHead(503).end();
     const parts = request.operation === 'CREATE' ? (['metadata', 'spec'] as const) : [];
     const patch = parts.map((part) => ({ op: 'add', path: `/${part}`, value: request.object[part] }));

@@ -10,7 +10,7 @@ import { RealCluster } from './cluster.ts';
 import { UNSAFE_SYSCTL } from './guest.ts';
 import { lostRequests, withRequests } from './requests.ts';
 import { testRouting } from './routing.ts';
-import { clear, deploy, otherNode, planDrain, settle, type Way, type Workload } from './workloads.ts';
+import { clear, deploy, otherNode, planDrain, settle, until, type Way, type Workload } from './workloads.ts';
 
 const { values } = readFlags(process.argv.slice(2), { grep: { type: 'string', default: '.' } });
 const cases = new Cases(new RegExp(values.grep));
@@ -82,6 +82,24 @@ for (const way of WAYS)
     },
     'SysctlForbidden',
   );
+
+await test('pods that need a minute to stop move without a lost request, and stop together', async () => {
+  const slow = { name: 'slow', replicas: 2, preStopSeconds: 60 };
+  const onSource = async () => (await cluster.pods()).filter(({ spec }) => spec?.nodeName === 'node-1');
+  await deploy(cluster, [slow], 'node-1');
+  const { apply } = await planDrain(cluster, 'node-1', 'adopt');
+  const tallies = await withRequests(cluster, [slow], () =>
+    Promise.all([
+      apply().then(async () => assert.deepEqual(await onSource(), [])),
+      until(
+        'both are stopping',
+        async () => (await onSource()).filter(({ metadata }) => metadata?.deletionTimestamp).length === 2,
+      ),
+    ]),
+  );
+  await settle(cluster, [slow], 'node-2');
+  return lostRequests(tallies);
+});
 
 await test('plan and doctor name a workload that can lose requests', async () => {
   await deploy(cluster, [{ name: 'bare', hasProbe: false, preStopSeconds: 0 }, { name: 'web' }], 'node-1');

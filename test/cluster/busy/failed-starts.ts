@@ -19,11 +19,11 @@ const WITH_DATABASE: Snapshot = {
 };
 
 /** Keeps the next new pods from starting. A bad image name counts at once, where a failed pull would take 90 seconds. */
-export function failingPods(count = Infinity): Admit {
+export function failingPods(count = Infinity, reason = 'InvalidImageName'): Admit {
   let left = count;
   return ({ kind, dryRun, object: { metadata } }) => {
     if (kind.kind === 'Pod' && metadata && !dryRun && left-- > 0)
-      metadata.annotations = { ...metadata.annotations, [FAULT.waiting]: 'InvalidImageName' };
+      metadata.annotations = { ...metadata.annotations, [FAULT.waiting]: reason };
     return undefined;
   };
 }
