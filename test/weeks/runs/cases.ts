@@ -1,7 +1,7 @@
 /** Runs that the generator draws too seldom. The judge reads them like any other, and each also states its outcome. */
 import assert from 'node:assert/strict';
 import { PINNED } from '../rules/scene.ts';
-import { drawBasicRun, STORE } from './draw.ts';
+import { drawBasicRun, drawRun, STORE } from './draw.ts';
 import type { Disturbance } from './drawn.ts';
 import { type Case, fail, fixed } from './fixed.ts';
 import type { History } from './history.ts';
@@ -12,7 +12,7 @@ const TWO = { web: 'a', api: 'b' };
 const PAIRS = { web: 'a', api: 'a', cart: 'b', pay: 'b' };
 
 /** A draw that is too intricate to write down. `said` fails it if a change of the generator makes it another run. */
-function seeded(name: string, seed: number, said: RegExp): Case {
+function seeded(name: string, seed: number, said: RegExp, draw = drawBasicRun): Case {
   const check = (history: History): void =>
     assert.match(
       history
@@ -21,7 +21,7 @@ function seeded(name: string, seed: number, said: RegExp): Case {
         .join('\n'),
       said,
     );
-  return { name, drawn: drawBasicRun(seed), check };
+  return { name, drawn: draw(seed), check };
 }
 
 export const CASES: readonly Case[] = [
@@ -32,6 +32,18 @@ export const CASES: readonly Case[] = [
   ),
   seeded('an agent that restarts continues no rejected plan', 50506, /Incomplete: 0 of 2 slots/),
   seeded('a repair does not end a run on a limit that it broke', 51644, /the run cannot finish/),
+  seeded(
+    'a limit that others broke does not excuse one that the run broke',
+    553,
+    /Paused: the run cannot finish/,
+    drawRun,
+  ),
+  seeded(
+    'an API error during an undo does not make a failed plan applied',
+    8810217,
+    /^(?!.*automatic applied).*Retrying/s,
+    drawRun,
+  ),
   fixed(
     'a drain that evicts restarts a slow pod once',
     { web: 'a', db: 'a' },
