@@ -13,6 +13,7 @@ test('a dump of only nodes and pods has an unknown saving, and gets the export c
   const dump = file(list(nodesAndPods));
   const { text } = await restow('plan', dump);
   expect(text).toMatch(/^The saving is unknown, because the dump looks partial/);
+  expect(text).not.toContain('proved');
   expect(text.replaceAll('\\ ', '')).toContain(DUMP_COMMAND);
   expect(text).not.toContain('operator');
   expect((await report(dump)).blockers[0].remedy).toContain(DUMP_COMMAND);
