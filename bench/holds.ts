@@ -161,4 +161,5 @@ async function releases(): Promise<void> {
   }
 }
 
-await { cost, releases }[oneOf('part', part, ['cost', 'releases'] as const)]();
+const run = { cost, releases }[oneOf('part', part, ['cost', 'releases'] as const)];
+await run();
