@@ -44,6 +44,18 @@ export const CASES: readonly Case[] = [
     /^(?!.*automatic applied).*Retrying/s,
     drawRun,
   ),
+  seeded(
+    'a pause holds after the wait before a repair',
+    8810446,
+    /to terminate.*Paused: a pause was requested/s,
+    drawRun,
+  ),
+  seeded(
+    'a resume outwaits a withdrawn copy that stops slowly',
+    8810367,
+    /are withdrawn.*Done: 5 moves/s,
+    drawRun,
+  ),
   fixed(
     'a drain that evicts restarts a slow pod once',
     { web: 'a', db: 'a' },
