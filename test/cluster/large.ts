@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startAgent } from '../../bench/real/agent.ts';
+import { Kube } from '../../client/cluster/kube.ts';
+import { Mirror } from '../../client/cluster/mirror.ts';
 import { CHART } from './agent/chart.ts';
 import { assertExit, Driver, playScenarios } from './busy/scenario.ts';
 import { startClient } from './client.ts';
@@ -42,27 +44,26 @@ function customize(spec) {
 }
 
 /** Calls `see` with all objects of a path and the changed one, after each change. @returns a function that stops */
-async function follow(api, path, see) {
-  const { items, metadata } = await api.get(path);
-  const known = new Map(items.map((each) => [each.metadata.uid, each]));
-  return api.watch(path, metadata.resourceVersion, ({ type, object }) => {
-    if (type === 'DELETED') known.delete(object.metadata.uid);
-    else known.set(object.metadata.uid, object);
-    see([...known.values()], object);
-  });
+async function follow(cluster, path, see) {
+  const { items, metadata } = await cluster.api.get(path);
+  // A busy API server ends watches, and a mirror resumes them.
+  const [mirror, stop] = [new Mirror(path, items, metadata.resourceVersion), new AbortController()];
+  mirror.onChange((object) => see([...mirror.all], object));
+  mirror.follow(new Kube({ kubeconfig: cluster.kubeconfigOf('bed') }), stop.signal, console.log);
+  return () => stop.abort();
 }
 
 /** Fails if a workload lacks a Ready replica at any time. */
-async function watched(api, title, act) {
+async function watched(cluster, title, act) {
   const [short, removed, startedAt] = [new Set(), new Set(), Date.now()];
   const stop = await follow(
-    api,
-    '/api/v1/pods?labelSelector=app',
-    (pods, { metadata: { uid, labels, deletionTimestamp } }) => {
-      if (!deletionTimestamp) return;
-      removed.add(uid);
+    cluster,
+    '/api/v1/pods',
+    (pods, { metadata: { uid, labels, deletionTimestamp }, spec }) => {
+      if (!deletionTimestamp || !labels?.app) return;
+      if (spec.nodeName) removed.add(uid);
       const own = pods.filter(
-        (pod) => pod.metadata.labels.app === labels.app && !pod.metadata.deletionTimestamp,
+        (pod) => pod.metadata.labels?.app === labels.app && !pod.metadata.deletionTimestamp,
       );
       if (own.filter(isReady).length < REPLICAS) short.add(labels.app);
     },
@@ -76,7 +77,7 @@ async function watched(api, title, act) {
 
 async function drainAndApply(user) {
   const empty = async (nodes, ...args) => {
-    await watched(user.api, `${args[0]} of ${nodes.length} nodes`, async () =>
+    await watched(user.cluster, `${args[0]} of ${nodes.length} nodes`, async () =>
       assertExit(
         await startClient(user.cluster.kubeconfigOf('restricted'), [...args, '--yes'], LIMIT_MS).ended,
         0,
@@ -103,7 +104,7 @@ async function besideKarpenter(cluster) {
   await allowDisruption(api, 'WhenEmpty');
   const excesses = [];
   const disrupted = new Set();
-  const stop = await follow(api, '/api/v1/nodes', (nodes, { metadata: { name } }) => {
+  const stop = await follow(cluster, '/api/v1/nodes', (nodes, { metadata: { name } }) => {
     const names = nodes
       .filter(({ metadata, spec }) => spec.unschedulable || metadata.deletionTimestamp)
       .map(({ metadata }) => metadata.name);
@@ -113,7 +114,7 @@ async function besideKarpenter(cluster) {
       excesses.push(`${names.length} of ${nodes.length} nodes disrupted`);
   });
   const log = () => readFileSync(join(folder, 'restow-agent.log'), 'utf8');
-  await watched(api, 'the agent', async () => {
+  await watched(cluster, 'the agent', async () => {
     await release();
     for (
       const end = Date.now() + LIMIT_MS;

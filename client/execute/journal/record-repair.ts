@@ -7,14 +7,13 @@ import { sourceNodesOf } from '../../../src/rules/run-start.ts';
 import type { RunContext } from '../context.ts';
 import { isLate } from '../drain/deadline.ts';
 import type { Approval, RunSlot } from '../plan/approval.ts';
-import { approvalOf, movesOf, routesOf } from '../plan/approval.ts';
+import { approvalOf, movesOf, routesOf, sourcesOf } from '../plan/approval.ts';
 import { brokenAfter, limitKey, mendedBy } from '../plan/broken-limits.ts';
 import type { Repaired } from '../plan/repair.ts';
 import type { RepairInput } from '../plan/repair-input.ts';
 import { placementOf } from '../plan/run-spec.ts';
 import { plannedNames, savingText, withAddedTraffic } from '../plan/saving.ts';
 import type { Regrouped } from '../plan/split-slot.ts';
-import { sourcesOf } from '../plan/split-slot.ts';
 import type { Journal } from './journal.ts';
 import type { Progress } from './records.ts';
 
