@@ -73,6 +73,24 @@ test('a pod is steered to its planned node, in both request forms and repeatably
   expect(answer).toEqual({ Nodes: { ...byNode.Nodes, items }, FailedNodes: {}, Error: '' });
 });
 
+test.each([
+  [
+    'the policy is switched off',
+    () => call('PUT', '/v1/deployments/shop/approval-policy', { automatic: false }),
+  ],
+  ['its twin is rejected', (twin: string) => call('POST', `/v1/deployments/shop/plans/${twin}/reject`, {})],
+])("a policy's plan needs a person to steer pods once %s", async (_, withdraw) => {
+  const twin = await (await call('GET', '/v1/deployments/shop/plans/latest')).json<{ id: string }>();
+  await call('PUT', '/v1/deployments/shop/approval-policy', { automatic: true });
+  const { id } = await (await call('POST', '/v1/deployments/shop/plans')).json<{ id: string }>();
+  await endJobs();
+  expect((await ask('filter', byName)).why).toBe('followed');
+  await withdraw(twin.id);
+  expect((await ask('filter', byName)).why).toBe('no-plan');
+  expect((await call('POST', `/v1/deployments/shop/plans/${id}/approve`, {})).status).toBe(200);
+  expect((await ask('filter', byName)).why).toBe('followed');
+});
+
 test('fields in lower case, as old schedulers send them, mean the same', async () => {
   await approve();
   const { Pod: pod, NodeNames: nodenames } = byName;
