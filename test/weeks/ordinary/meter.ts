@@ -62,6 +62,8 @@ export class Meter {
     if (/^Plan \S+ started/.test(line)) {
       const inUse = new Map(occupied.map(({ name, type }) => [name, type.price]));
       this.#cluster.claimed.clear();
+      // A run without moves ends without a saving.
+      this.#hasEnded = false;
       this.#run = { inUse, cordoned: new Set(), moved: new Set(this.#moved) };
     }
     if (/^(Done|Incomplete):/.test(line)) this.#hasEnded = true;
