@@ -101,6 +101,21 @@ const LASTING: Story[] = [
     await team.assertEnd('a', /removes a, which must stay/);
   }),
   teamStory(
+    'a plan that waits behind an obstructed approval holds further ones back',
+    { policy: { windows: ['03:00-04:00'] } },
+    async (team) => {
+      await team.approve(1);
+      await ask('PUT', '/approval-policy', { automatic: true });
+      team.site.protect('a');
+      for (const node of 'de') {
+        team.addNode(node, [3]);
+        await team.start(`api-${node}`, node);
+        await team.churn();
+        await team.assertPlans('approved', 'approved');
+      }
+    },
+  ),
+  teamStory(
     'a run outlasts an outage of the server',
     { ...TWO_DEAR, policy: { soak: '10m', movesPerSlot: 1 } },
     async (team) => {
