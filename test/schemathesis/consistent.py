@@ -1,11 +1,15 @@
 """Makes generated bodies say something: what a schema can't say (names that exist, one of two fields, sums that stay exact) is put right."""
 
+import json
 import math
+from pathlib import Path
 
+HAND = json.loads((Path(__file__).parents[2] / "examples/hand/snapshot.json").read_text())
 WHOLE = [1, "2", "3", "1k", 0]
 PARTS = ["250m", "1", 2, "1.5", "512Mi", "1Gi", "0"]
 MONEY = ["0.192", 10, "3", "0", 0.5, "12.25"]
 DIVISIBLE = ("cpu", "memory", "storage", "ephemeral-storage")
+GOALS = ("drain", "evacuate", "rebalance", "makeRoom", "target")
 
 
 def consistent(body):
@@ -21,10 +25,22 @@ def consistent(body):
         repair_options(body["options"], snapshots[0])
     if snapshots and isinstance(body.get("workloads"), list):
         body["workloads"] = [key_of(workload) for workload in snapshots[0]["workloads"]][: len(body["workloads"])]
+    if "targets" in body and isinstance(body.get("options"), dict):
+        repair_options(body["options"], HAND)
+    if "occupancyPercent" in body:
+        body["occupancyPercent"] = pick([[0, 100], [0, 90], body["occupancyPercent"]], body)
     for key in ("counters", "bytesPerSecond"):
         for answer in body.get(key) or []:
             repair_answer(answer)
     return body
+
+
+def with_few_settings(body: dict[str, object]) -> dict[str, object]:
+    """Flat settings repeat the options, and many exclude each other. So a plan request keeps one of them, or none."""
+    source = "snapshot" if "snapshot" in body else "objects"
+    flat = [key for key in body if key not in (source, "options", "scores")]
+    kept = pick([*flat, *[None] * (len(flat) + 1)], body)
+    return {key: value for key, value in body.items() if key not in flat or key == kept}
 
 
 def repair_answer(answer):
@@ -138,12 +154,18 @@ def repair_selectors(value):
 def repair_options(options, snapshot):
     nodes = [node["name"] for node in snapshot["nodes"]]
     workloads = [key_of(workload) for workload in snapshot["workloads"]]
+    # A request has one goal at most.
+    goals = [each for each in GOALS if each in options]
+    for other in set(goals) - {pick([*goals, None], options)}:
+        del options[other]
+    if "evacuate" in options:
+        options["evacuate"] = {"nodes": nodes[:1]}
     for choice in ("include", "exclude", "keep", "drain"):
         for field, known in (("nodes", nodes), ("workloads", workloads)):
             if field in options.get(choice, {}):
                 options[choice][field] = known[: len(options[choice][field])]
     # Nothing leaves a node that takes no part, and what must be empty asks for no saving.
-    if "drain" in options:
+    if "drain" in options or "evacuate" in options:
         for other in ("include", "exclude", "minimumSaving"):
             options.pop(other, None)
     if not options.get("allowRecreate"):

@@ -12,12 +12,11 @@ from pathlib import Path
 
 import schemathesis
 from alerts import Alerts
-from consistent import consistent, exact
+from consistent import HAND, consistent, exact, with_few_settings
 from schemathesis import GenerationMode
 
 ROOT = Path(__file__).parents[2]
 CLUSTER = json.loads((ROOT / "examples/cluster/objects.json").read_text())
-HAND = json.loads((ROOT / "examples/hand/snapshot.json").read_text())
 PLAN = "/v1/deployments/{name}/plans/{id}"
 ID = re.compile(r"\b([a-z]{3})_[0-9a-f]{32}\b")
 # These are integers in the schema, for typed clients. The reader rounds a fraction in them.
@@ -53,6 +52,11 @@ def map_case(context, case):
             # What is not sent stays so: setting it would make it a body that breaks its schema.
             case.body = meaningful(case.body)
         operation = context.operation.definition.raw["operationId"]
+        if operation in ("createPlan", "createJob") and isinstance(case.body, dict):
+            case.body = with_few_settings(case.body)
+        if operation == "putTargets":
+            # Its options must fit the deployment's snapshot.
+            case.path_parameters["name"] = made("name")
         if operation.endswith("Subscription") and isinstance(case.body, dict):
             case.body["url"] = "https://hooks.example.com/restow"
         with lock:
