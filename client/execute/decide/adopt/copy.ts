@@ -2,6 +2,8 @@
  * Builds the copy that a ReplicaSet will adopt. Admission webhooks may treat it differently from the
  * ReplicaSet's own pods, so it is compared with a reference: the result of submitting such a pod as a dry run.
  */
+
+import { isDeepStrictEqual } from 'node:util';
 import type { ReplicaSet } from 'kubernetes-types/apps/v1';
 import type { Container, Pod, PodSpec } from 'kubernetes-types/core/v1';
 import type { LabelSelector, OwnerReference } from 'kubernetes-types/meta/v1';
@@ -110,7 +112,10 @@ interface SelectingTerm {
 
 /** Writes `matchLabelKeys` out as selectors, because the API server skips the hash label that a copy lacks. */
 function resolvedSpec(pod: Pod): PodSpec {
-  const spec: PodSpec = structuredClone(pod.spec ?? { containers: [] });
+  const spec: PodSpec = { containers: [], ...pod.spec };
+  if (spec.affinity) spec.affinity = structuredClone(spec.affinity);
+  if (spec.topologySpreadConstraints)
+    spec.topologySpreadConstraints = structuredClone(spec.topologySpreadConstraints);
   const terms: SelectingTerm[] = [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity].flatMap(
     (rules) => [
       ...(rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
@@ -138,12 +143,14 @@ function resolveTerm(term: SelectingTerm, labels: Readonly<Record<string, string
 
 /** Paths at which two admitted pods differ, apart from the hash label. */
 export function differingFields(a: Pod, b: Pod, hashLabel: string): string[] {
-  const [left, right] = [a, b].map((pod) => {
+  const specs = [a, b].map(resolvedSpec);
+  const isSameSpec = isDeepStrictEqual(specs[0], specs[1]);
+  const [left, right] = [a, b].map((pod, i) => {
     const { labels, annotations } = pod.metadata ?? {};
     return new Map([
       ...leaves('labels', labels),
       ...leaves('annotations', annotations),
-      ...leaves('spec', resolvedSpec(pod)),
+      ...(isSameSpec ? [] : leaves('spec', specs[i])),
     ]);
   });
   return [...new Set([...left.keys(), ...right.keys()])].filter(
