@@ -9,7 +9,7 @@ import { Mirror } from '../../client/cluster/mirror.ts';
 import { CHART } from './agent/chart.ts';
 import { assertExit, Driver, playScenarios } from './busy/scenario.ts';
 import { startClient } from './client.ts';
-import { allowDisruption, machine, populate, startKarpenter } from './karpenter.ts';
+import { allowDisruption, CLAIMS, machine, populate, startKarpenter } from './karpenter.ts';
 import { isReady } from './pods.ts';
 import { FAULT } from './stages.ts';
 import { startCluster } from './start.ts';
@@ -104,7 +104,14 @@ async function besideKarpenter(cluster) {
   await allowDisruption(api, 'WhenEmpty');
   const excesses = [];
   const disrupted = new Set();
-  const stop = await follow(cluster, '/api/v1/nodes', (nodes, { metadata: { name } }) => {
+  // Karpenter's `BuildDisruptionBudgetMapping` leaves out a node once its instance is terminating.
+  const terminated = new Set();
+  const stopClaims = await follow(cluster, CLAIMS, (_, { status: { nodeName, conditions } }) => {
+    if (conditions.some(({ type, status }) => type === 'InstanceTerminating' && status === 'True'))
+      terminated.add(nodeName);
+  });
+  const stop = await follow(cluster, '/api/v1/nodes', (all, { metadata: { name } }) => {
+    const nodes = all.filter(({ metadata }) => !terminated.has(metadata.name));
     const names = nodes
       .filter(({ metadata, spec }) => spec.unschedulable || metadata.deletionTimestamp)
       .map(({ metadata }) => metadata.name);
@@ -122,7 +129,9 @@ async function besideKarpenter(cluster) {
       await sleep(2000)
     )
       assert.ok(Date.now() < end, log());
-  }).finally(stop);
+  })
+    .finally(stop)
+    .finally(stopClaims);
   assert.ok(/Plan automatic applied\n/.test(log()), log());
   console.log(
     `       ${/Saving per hour.*/.exec(log())}; ${(await new Driver(cluster).nodes()).length} nodes left`,
