@@ -54,6 +54,10 @@ def map_case(context, case):
         operation = context.operation.definition.raw["operationId"]
         if operation in ("createPlan", "createJob") and isinstance(case.body, dict):
             case.body = with_few_settings(case.body)
+        if operation == "getSnapshot":
+            name = made("name")
+            listed = ask("GET", f"/v1/deployments/{name}/snapshots", None)
+            case.path_parameters.update(name=name, id=listed["items"][0]["id"])
         if operation == "putTargets":
             # Its options must fit the deployment's snapshot.
             case.path_parameters["name"] = made("name")
@@ -144,7 +148,8 @@ def plan_in_turn(path):
 def ask(method, path, body, **headers):
     headers |= {"Authorization": f"Bearer {os.environ['RESTOW_KEY']}", "Content-Type": "application/json"}
     url = os.environ["RESTOW_URL"] + path
-    request = urllib.request.Request(url, json.dumps(body).encode(), headers, method=method)
+    data = None if body is None else json.dumps(body).encode()
+    request = urllib.request.Request(url, data, headers, method=method)
     with urllib.request.urlopen(request, timeout=60) as response:
         return json.load(response)
 
