@@ -69,7 +69,8 @@ async function addHistory() {
       job: 'x',
       snapshot: 'x',
       cached_plan: 'x',
-      changed_at: '-i',
+      // A policy reads the plans of the last day's rejections, and these copies have no real text.
+      changed_at: `-i - ${DAY} * (i % 4 = 3)`,
       claim: '-i',
       summary: "'{}'",
       state: `'["proposed", "lapsed", "applied", "rejected"]' ->> (i % 4)`,
