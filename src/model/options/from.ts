@@ -6,9 +6,11 @@ import { refKey } from '../snapshot.ts';
 import { NodeName } from '../values/names.ts';
 import { isRecord } from '../values/records.ts';
 
+const MAX_KEY_LENGTH = 600;
+
 const EarlierMove = z
   .strictObject({
-    workload: z.string().max(600).describe('namespace/name'),
+    workload: z.string().max(MAX_KEY_LENGTH).describe('namespace/name'),
     from: NodeName,
     to: NodeName,
     slot: z.int().min(1).max(1_000_000),
@@ -134,7 +136,13 @@ export function resolveFrom(given: From | undefined): From | undefined {
   const { moves, emptied = [], spare = [], gapPpm = 0, optionsHash, age = 0 } = given;
   return {
     moves: moves
-      .map(({ workload, from, to, slot }) => ({ workload: refKey(workload), from, to, slot }))
+      // The default namespace must not push the echo past its limit. No workload has such a long name.
+      .map(({ workload, from, to, slot }) => ({
+        workload: refKey(workload).slice(0, MAX_KEY_LENGTH),
+        from,
+        to,
+        slot,
+      }))
       .sort(
         (a, b) =>
           a.slot - b.slot || byName(a.workload, b.workload) || byName(a.from, b.from) || byName(a.to, b.to),
