@@ -1,6 +1,4 @@
 /** `npm run bench -- call-offers [SEED]`: the report's plan with faster calls, beside the default plan and `keepLatency`. */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { plan } from '../client/library.ts';
 import { inMilliseconds } from '../src/model/plan/network.ts';
 import type { Plan } from '../src/model/plan.ts';
@@ -8,14 +6,8 @@ import { fasterCalls } from '../src/planning/report/call-offers.ts';
 import { mulberry32 } from '../test/generate/random.ts';
 import { publicApps } from './call-offers/public-apps.ts';
 import { median } from './fleets/measure.ts';
-import { missingData, OUTSIDE_DATA } from './outside-data.ts';
 
 const SIZES = { no: [10, 15, 20, 30, 60, 100, 200, 300], yes: [10, 30, 100, 300] };
-
-if (!existsSync(join(OUTSIDE_DATA, 'apps'))) {
-  console.log(missingData('apps'));
-  process.exit(0);
-}
 
 const meanOf = ({ network }: Plan): number => Number(network?.meanRoundTripMicroseconds?.after);
 const savedBy = ({ cost }: Plan): number => Number(cost.savedPercent);

@@ -2,9 +2,6 @@
  * `npm run bench -- make-room [SEED…]`: `makeRoom` on replayed GPU traces, and consolidation of shared cards, each beside
  * a greedy. bench/results/make-room.md has the method.
  */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { embedded } from '../client/planner/embedded.ts';
 import { type Options, resolveOptions } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
@@ -14,22 +11,23 @@ import { toProblem } from '../src/model/to-problem.ts';
 import { Layout, type RoomProblem } from '../src/solver/room/layout.ts';
 import { random } from '../test/generate/random.ts';
 import { printRow } from './fleets/measure.ts';
-import { missingData, OUTSIDE_DATA } from './outside-data.ts';
+import { type OutsideFile, requireData } from './outside-data.ts';
+import { dlrm } from './production/dlrm.ts';
+import { rowsOf } from './production/files.ts';
+import { openb as sharedCards } from './production/openb.ts';
+import { snapshotOf } from './production/trace.ts';
 
 const [GPU, SHARE] = ['nvidia.com/gpu', 'example.com/gpu-milli'];
-const { SETS } = await import(pathToFileURL(realpathSync(join(OUTSIDE_DATA, 'production/convert.mjs'))).href);
 
-function records(file: string): Record<string, number>[] {
-  if (!existsSync(join(OUTSIDE_DATA, 'alibaba', file))) {
-    console.log(missingData('alibaba'));
-    process.exit(0);
-  }
-  const [head, ...rows] = readFileSync(join(OUTSIDE_DATA, 'alibaba', file), 'utf8')
-    .trim()
-    .split(/\r?\n/);
-  return rows.map((row) =>
-    Object.fromEntries(row.split(',').map((cell, i) => [head.split(',')[i], Number(cell)])),
-  );
+requireData(
+  'alibaba/openb_node_list_all_node.csv',
+  'alibaba/openb_pod_list_default.csv',
+  'production/dlrm.csv',
+);
+
+function records(file: OutsideFile): Record<string, number>[] {
+  const [head, ...rows] = rowsOf(file);
+  return rows.map((row) => Object.fromEntries(row.map((cell, i) => [head[i], Number(cell)])));
 }
 
 /** Takes the fullest cards that have room. @returns the first of them, or −1 */
@@ -46,7 +44,7 @@ function takeCards(cards: number[], amount: number): number {
 function openb(seed: number, fill: number): Snapshot {
   const draw = random(seed);
   const hosts = draw
-    .shuffled(records('openb_node_list_all_node.csv').filter(({ gpu }) => gpu > 0))
+    .shuffled(records('alibaba/openb_node_list_all_node.csv').filter(({ gpu }) => gpu > 0))
     .slice(0, 500)
     .map((size, n) => ({
       name: `n${n}`,
@@ -55,7 +53,7 @@ function openb(seed: number, fill: number): Snapshot {
       memory: size['memory_mib'],
       cards: new Array<number>(size['gpu']).fill(1000),
     }));
-  const pods = records('openb_pod_list_default.csv').filter(({ num_gpu }) => num_gpu > 0);
+  const pods = records('alibaba/openb_pod_list_default.csv').filter(({ num_gpu }) => num_gpu > 0);
   const workloads: Workload[] = [];
   let left = fill * 1000 * hosts.reduce((sum, { cards }) => sum + cards.length, 0);
   for (const { cpu_milli: cpu, memory_mib: memory, num_gpu, gpu_milli } of draw.shuffled(pods)) {
@@ -87,12 +85,8 @@ function openb(seed: number, fill: number): Snapshot {
   return { nodes, workloads };
 }
 
-function dlrm(seed: number, fleet: number): Snapshot {
-  const { nodes, workloads }: Snapshot = SETS.dlrm({ every: 1, offset: 0, seed, fleet });
-  return {
-    nodes: nodes.filter(({ labels }) => labels?.['role'] === 'HN'),
-    workloads: workloads.filter(({ nodeSelector }) => nodeSelector?.['role'] === 'HN'),
-  };
+function inference(seed: number, fleet: number): Snapshot {
+  return snapshotOf(dlrm((all) => all, 'HN', fleet, seed));
 }
 
 /** The converter places each pod on the fullest card that has room, in the order of the workloads. */
@@ -207,8 +201,8 @@ async function timed(snapshot: Snapshot, options: Options): Promise<{ plan: Plan
 
 const seeds = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [11, 12];
 const CLUSTERS: [string, (seed: number) => Snapshot][] = [
-  ['dlrm', (seed) => dlrm(seed, 500)],
-  ['dlrm', (seed) => dlrm(seed, 435)],
+  ['dlrm', (seed) => inference(seed, 500)],
+  ['dlrm', (seed) => inference(seed, 435)],
   ['openb', (seed) => openb(seed, 0.75)],
   ['openb', (seed) => openb(seed, 0.9)],
 ];
@@ -252,7 +246,7 @@ for (const [name, make] of CLUSTERS)
   }
 printRow('Seed', 'Nodes', 'Saving', 'Gap', 'Moves', 'CPU s', 'Greedy: saving', 'Greedy: moves');
 for (const seed of seeds) {
-  const snapshot = byCard(SETS['openb-shared']({ every: 1, offset: 0, seed }));
+  const snapshot = byCard(snapshotOf(sharedCards((all) => all, seed)));
   const { plan, seconds } = await timed(snapshot, {});
   const greedy = greedySaving(snapshot);
   const gap = (100 * Number(plan.objective.levels[0].gap)).toFixed(1);

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The outside data beside the repository, or where RESTOW_SHARED says; it may be absent. */
@@ -24,8 +25,12 @@ const SOURCES = {
   roadef2012: 'model_a1_N.txt and assignment_a1_N.txt, for N from 1 to 5, of the ROADEF/EURO challenge 2012',
   'packing/monaci': "the .txt files of Monaci's instances for variable-size bin packing",
   usage:
-    'August 2013 of the trace GWA-T-12 Rnd from the Grid Workloads Archive, converted to the three tables that bench/right-sizing.ts reads',
-  apps: 'the services and calls of the applications that bench/call-offers/public-apps.ts names, transcribed from their manifests',
+    'August 2013 of the trace GWA-T-12 Rnd from the Grid Workloads Archive, as the tables bitbrains-vms.csv, bitbrains-cpu.csv.gz and bitbrains-memory.csv.gz that bench/right-sizing.ts reads',
+  apps: 'NAME.json for each application that bench/call-offers/public-apps.ts names, with the services and calls of its manifests',
+  'pricing/instance_prices.json':
+    "Azure's sizes and hourly prices by region, in the form that bench/call-offers/public-apps.ts reads",
+  'latency/region_latency.json':
+    "the round trips between Azure's regions, in the form that bench/call-offers/public-apps.ts reads",
   'snapshots/idynamics_socialnetwork.json':
     'the cluster in mainController_test.ipynb and output_policy4_scheduler.log of github.com/Cloudslab/iDynamics, transcribed as bench/network/social-network.ts describes',
 };
@@ -35,4 +40,14 @@ export type OutsideFile = keyof typeof SOURCES;
 /** Says what to download, and where to put it. */
 export function missingData(file: OutsideFile): string {
   return `Skipped: ${join(OUTSIDE_DATA, file)} must hold ${SOURCES[file]}. Set RESTOW_SHARED to read $RESTOW_SHARED/data instead.`;
+}
+
+/** Ends a benchmark that lacks any of these files, and names each one. */
+export function requireData(...files: OutsideFile[]): void {
+  const missing = files.filter(
+    (file) => ![file, `${file}.gz`].some((name) => existsSync(join(OUTSIDE_DATA, name))),
+  );
+  if (missing.length === 0) return;
+  console.log(missing.map(missingData).join('\n'));
+  process.exit(0);
 }

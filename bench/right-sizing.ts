@@ -1,13 +1,13 @@
 /** `npm run bench -- right-sizing`: learns on 14 days of the Bitbrains trace and replays 7, beside KRR's formula. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { report } from '../client/library.ts';
 import { textTable } from '../client/terminal/text-table.ts';
 import type { Plan } from '../src/model/plan.ts';
 import { deployment, node } from '../test/kubernetes/objects.ts';
-import { missingData, OUTSIDE_DATA } from './outside-data.ts';
+import { OUTSIDE_DATA, requireData } from './outside-data.ts';
 
 type Size = readonly [millicores: number, mebibytes: number];
 interface Machine {
@@ -23,10 +23,7 @@ const LEARNED_STEPS = (14 * 24 * 60) / STEP_MINUTES;
 const NODE = { size: [32_000, 131_072] as Size, pods: 110, pricePerHour: 1.536 };
 
 const FOLDER = join(OUTSIDE_DATA, 'usage');
-if (!existsSync(FOLDER)) {
-  console.log(missingData('usage'));
-  process.exit(0);
-}
+requireData('usage');
 
 function rowsOf(file: string): Map<string, number[]> {
   const bytes = readFileSync(join(FOLDER, file));

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Call, Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { sum } from '../../src/solver/sum.ts';
-import { OUTSIDE_DATA } from '../outside-data.ts';
+import { OUTSIDE_DATA, requireData } from '../outside-data.ts';
 
 interface App {
   services: { name: string; req_cpu?: number; req_memMi?: number }[];
@@ -64,6 +64,7 @@ const pick = <Item>(random: () => number, list: readonly Item[]): Item =>
  * @param hasHubs all applications also call one database and one collector, and some databases are pinned
  */
 export function publicApps(nodes: number, hasHubs: boolean, random: () => number): Snapshot {
+  requireData('apps', 'pricing/instance_prices.json', 'latency/region_latency.json');
   const apps = APPS.map((name) => read<App>(`apps/${name}`));
   const regions = REGIONS.slice(0, nodes < 20 ? 3 : 5);
   const hosts = drawHosts(nodes, regions, random);

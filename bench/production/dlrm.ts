@@ -25,7 +25,7 @@ const [CORES, GPUS] = [0, 2];
  * A pod takes the fullest machine that fits, or else a new one.
  * @param fleet so many machines exist from the start, and a pod takes the emptiest, as under kube-scheduler's defaults
  */
-export function dlrm(sample: Sample, role: keyof typeof SIZES, fleet = 0): Trace {
+export function dlrm(sample: Sample, role: keyof typeof SIZES, fleet = 0, seed = 1): Trace {
   const hosts: Host[] = [];
   const addHost = (): Host => {
     hosts.push({ name: dnsName(`${role}-${hosts.length}`), free: SIZES[role] });
@@ -41,7 +41,7 @@ export function dlrm(sample: Sample, role: keyof typeof SIZES, fleet = 0): Trace
     return fitting.sort((a, b) => rank(a) - rank(b)).find(isAllowed) ?? addHost();
   };
   const [services, placed] = [new Map<string, Service>(), new Map<Pod, Host>()];
-  for (const { pod, by } of eventsOf(sample(recordsOf<keyof Pod>('production/dlrm.csv')))) {
+  for (const { pod, by } of eventsOf(sample(recordsOf<keyof Pod>('production/dlrm.csv')), seed)) {
     const key = [pod.app_name, pod.role, needsOf(pod), pod.max_instance_per_node].join();
     const service = services.get(key) ?? serviceFor(pod, services.size);
     services.set(key, service);
@@ -61,8 +61,8 @@ export function dlrm(sample: Sample, role: keyof typeof SIZES, fleet = 0): Trace
 }
 
 /** The pods that are older than the trace start first, in random order. */
-function eventsOf(pods: readonly Pod[]): { pod: Pod; by: number }[] {
-  const random = linearRandom(1);
+function eventsOf(pods: readonly Pod[], seed: number): { pod: Pod; by: number }[] {
+  const random = linearRandom(seed);
   return pods
     .flatMap((pod) => [
       { pod, by: 1, time: Number(pod.scheduled_time || -random.uniform(0, 1)) },

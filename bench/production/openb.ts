@@ -8,8 +8,8 @@ const SHARE = 'example.com/gpu-milli';
 
 type Size = 'cpu_milli' | 'memory_mib';
 
-export function openb(sample: Sample): Trace {
-  const random = linearRandom(1);
+export function openb(sample: Sample, seed = 1): Trace {
+  const random = linearRandom(seed);
   const nodes = recordsOf<Size | 'sn' | 'gpu'>('alibaba/openb_node_list_all_node.csv');
   const pods = recordsOf<Size | 'name' | 'pod_phase' | 'num_gpu' | 'gpu_milli'>(
     'alibaba/openb_pod_list_default.csv',
