@@ -4,7 +4,7 @@ import type { Journal } from '../journal/journal.ts';
 import { BY, lookUp } from '../observe/indexes.ts';
 import { nodeNamed } from '../observe/nodes.ts';
 import { isLive } from '../observe/pods.ts';
-import { approvalOf, movesOf } from '../plan/approval.ts';
+import { approvalOf, movesOf, sourcesOf } from '../plan/approval.ts';
 import type { Group } from '../plan/group.ts';
 import { isUnneeded } from './emptied-label.ts';
 import { heldNodes } from './held-room.ts';
@@ -26,7 +26,7 @@ export function nodesToCordon(
     method === 'evict' ||
     (method === 'recreate' && lookUp(pods, BY.controller, controller.uid).filter(isLive).length < 2);
   if (!underWay?.groups.some(mayStray))
-    return [...closing.intersection(new Set(rest[0].moves.map(({ from }) => from))).difference(targets)];
+    return [...closing.intersection(sourcesOf(rest[0].moves)).difference(targets)];
   // A cordon would restart Cluster Autoscaler's wait for an unneeded node, which the scheduler avoids anyway.
   const idle = idleNodes(approval, runSpec.terms ?? {}).filter(
     (name) => !isUnneeded(nodeNamed(nodes.all, name) ?? {}),
