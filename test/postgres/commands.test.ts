@@ -35,6 +35,7 @@ test.each([
   ['31aedf03', 'postgres-data-8'],
   ['31323e74', 'postgres-data-9'],
   ['cea6a80c', 'postgres-data-10'],
+  ['f38d2718', 'postgres-data-11'],
 ])('the PostgreSQL database of %s, with its queue, gives the same responses', async (_, folder) => {
   // The output of `pg_dump --inserts` after the server was killed. Never regenerate it.
   const dump = gunzipSync(readFileSync(`test/released/${folder}/dump.sql.gz`)).toString();

@@ -72,6 +72,7 @@ test.each([
   ['0.6', 'plan-8', 'examples/shop/snapshot.json'],
   ['0.7', 'plan-9', 'test/released/snapshot-9.json'],
   ['0.8', 'plan-10', 'test/released/snapshot-9.json'],
+  ['0.9', 'plan-11', 'test/released/snapshot-9.json'],
 ])(
   'a plan that version %s saved opens with its rules, and is checked and continued',
   async (_, name, input) => {

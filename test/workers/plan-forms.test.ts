@@ -128,7 +128,7 @@ test('every route says when a form leaves out more than prices', async () => {
   for (const path of ['plans', 'jobs', 'reports', 'scores', 'explanations']) {
     expect(await isMarked(path, {}, '0.4'), path).toBe(false);
     for (const form of ['0.3', '0.4', '0.5', '0.6'])
-      expect(await isMarked(path, { maxMoves: 2 }, form), path).toBe(form < '0.5');
+      expect(await isMarked(path, { maxMoves: 2 }, form), path).toBe(['0.3', '0.4'].includes(form));
   }
 });
 

@@ -1,0 +1,3 @@
+maxMoves: 20
+restarts: evictable
+usageWindow: 7d
