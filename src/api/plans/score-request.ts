@@ -24,7 +24,9 @@ export const SCORE_FIELDS = {
     .array(WorkloadRef)
     .meta({ maxItems: LIMITS.workloads })
     .optional()
-    .describe('Score all replicas of these workloads. Default: the replicas that move.'),
+    .describe(
+      'Score all running replicas of these workloads, and the pending ones that `makeRoom` places. Default: the replicas that move.',
+    ),
 };
 
 export const ScoreRequest = z
