@@ -52,3 +52,31 @@ test.each(['usage', 'config'])('an empty part %s gets a warning', async (part) =
     );
   }
 });
+
+test.each([
+  ['plans', { snapshot }, { name: 'nightly', labels: { team: 'shop' }, timeLimit: '1m' }, 'POST /v1/jobs'],
+  ['reports', { objects: DUMP }, { timeLimit: '1m' }, 'POST /v1/jobs'],
+  ['explanations', { snapshot }, { scores: true }, 'POST /v1/plans'],
+  ['plans', { snapshot }, { workloads: ['web'], plan: { slots: [] } }, 'POST /v1/scores'],
+  [
+    'jobs',
+    { snapshot },
+    { calls: [], currency: 'EUR', commitments: [], trafficPrices: [], latency: {} },
+    'inside "snapshot"',
+  ],
+  [
+    'plans',
+    { snapshot },
+    { nodePrices: {}, nodeTotalHourlyCost: [], sustainedUse: true, estimatePrices: true },
+    'needs a dump',
+  ],
+  ['plans', { objects: DUMP }, { latency: {}, paths: [] }, 'inside "network"'],
+])('%s says where a documented field belongs (%#)', async (route, input, fields, place) => {
+  for (const [name, value] of Object.entries(fields)) {
+    const response = await send('POST', route, asJson({ ...input, [name]: value }));
+    expect(await response.json()).toMatchObject({
+      status: 422,
+      errors: [{ pointer: `/${name}`, code: 'unknown-field', message: expect.stringContaining(place) }],
+    });
+  }
+});

@@ -1,0 +1,37 @@
+/** Routes share their schemas, so the API lists fields that a given request cannot take. These errors say where they belong. */
+import type { JsonRecord } from '../../input/record.ts';
+import { Snapshot } from '../../model/snapshot.ts';
+import { invalid } from '../http/body.ts';
+import { JOB_FIELDS } from '../jobs/format.ts';
+import { DUMP_FIELDS, type Fields } from './format.ts';
+
+const ROUTES: ReadonlyMap<string, string> = new Map([
+  ['scores', 'POST /v1/plans, /v1/jobs or /v1/reports'],
+  ...Object.keys(JOB_FIELDS).map((name) => [name, 'POST /v1/jobs'] as const),
+  ...['plan', 'workloads'].map((name) => [name, 'POST /v1/scores'] as const),
+]);
+
+/** A request with a snapshot takes these, or has its own error for them. */
+const BESIDE_SNAPSHOT: readonly string[] = ['warnings', 'unpin', 'emptyDirs', 'offer'];
+const OF_NETWORK: readonly string[] = ['latency', 'paths', 'bandwidth', 'amendCalls'];
+
+/**
+ * @param own the route's fields beside the planning settings
+ * @throws RequestProblem
+ */
+export function refuseMisplaced(body: JsonRecord, own: Fields): void {
+  for (const name of Object.keys(body).filter((key) => !Object.hasOwn(own, key))) {
+    const advice = adviceOn(name, 'snapshot' in body);
+    if (advice) throw invalid(advice, `/${name}`, 'unknown-field');
+  }
+}
+
+function adviceOn(name: string, hasSnapshot: boolean): string | undefined {
+  if (ROUTES.has(name)) return `this route does not take this field; send it to ${ROUTES.get(name)}`;
+  if (hasSnapshot && !BESIDE_SNAPSHOT.includes(name)) {
+    if (Object.hasOwn(Snapshot.shape, name)) return 'this field belongs inside "snapshot"';
+    if (Object.hasOwn(DUMP_FIELDS, name))
+      return 'this needs a dump: in a snapshot, each node has its own "pricePerHour"';
+  }
+  return OF_NETWORK.includes(name) ? 'this field belongs inside "network"' : undefined;
+}
