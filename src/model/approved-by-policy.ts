@@ -9,7 +9,7 @@ export function isByPolicy({ reason }: Approved): boolean {
   return reason === APPROVED_BY_POLICY;
 }
 
-/** How many of the newest approved plans `byPrecedence` chooses from. */
+/** How many approvals of people outlast an upload, and how many approved plans an agent chooses from. */
 export const MAX_APPROVED = 20;
 
 /** The order in which an agent takes approved plans. A claim ends all other approvals, so a person's come first. */

@@ -310,3 +310,67 @@ test("a plan's report leads a browser to the decision, and advises no other way"
   );
   expect(await (await get({ Accept: 'text/markdown' })).text()).toMatch(/approve or reject the plan/i);
 });
+
+/** The cluster without the pods of a. */
+const drained = (a: object) => ({ ...cluster({ a }), workloads: cluster().workloads.slice(1) });
+const CORDONED = { unschedulable: true };
+
+test.each([
+  ['gone', cluster(), cluster({ a: 'gone' }), /^lapsed .*a is gone/],
+  ['empty and cordoned', cluster(), drained(CORDONED), /^lapsed .*a is already empty/],
+  ['only empty', cluster(), drained({}), /^approved/],
+  ['only cordoned', cluster(), cluster({ a: CORDONED }), /^approved/],
+  ['still empty, and now cordoned', drained({}), drained(CORDONED), /^lapsed/],
+  ['as drained as it was', drained(CORDONED), drained({ ...CORDONED, pricePerHour: 6 }), /^approved/],
+])('an approved evacuation whose node is %s', async (_, snapshot, next, outcome) => {
+  const plan = await propose({ snapshot, options: evacuate('a') });
+  await ask('POST', `${plan}/approve`, {});
+  await ask('PUT', '/snapshot', next);
+  expect(await stateOf(plan)).toMatch(outcome);
+});
+
+test('an evacuation that was done by hand lapses for other executors too', async () => {
+  const plan = await propose({ repairs: false, options: evacuate('a'), policy: AUTOMATIC });
+  await ask('PUT', '/snapshot', drained(CORDONED));
+  expect(await stateOf(plan)).toMatch(/^lapsed .*a is already empty/);
+});
+
+test("a policy's plans displace no approval of a person", async () => {
+  const [ofPeople, ofPolicy] = [[], []];
+  for (let i = 0; i < 7; i++) {
+    ofPeople.push(await propose());
+    await ask('POST', `${ofPeople[i]}/approve`, i % 2 ? { reason: 'Agreed' } : {});
+  }
+  for (let hour = 1; hour <= 21; hour++) {
+    daysAhead = hour / 24;
+    ofPolicy.push(await propose({ policy: AUTOMATIC }));
+  }
+  await ask('PUT', '/snapshot', cluster({ a: { pricePerHour: 6 } }));
+  for (const plan of ofPeople) expect(await stateOf(plan)).toMatch(/^approved/);
+  expect(await stateOf(ofPolicy[20])).toMatch(/^lapsed .*too many plans/);
+});
+
+test.each([
+  ['rented', undefined, 'm5.large', /^lapsed .*save nothing/],
+  ['offered', 'c5.large', undefined, /^lapsed .*save nothing/],
+  ['offered', 'c5.large', 'c5.large', /^claimed/],
+])(
+  'a claim counts the commitments of its moment: %s, %s to %s',
+  async (costliest, before, after, outcome) => {
+    const reserving = (instanceType) => {
+      const { nodes, workloads } = offer(0.5, costliest === 'rented' ? 0.3 : 0.6);
+      for (const [i, type] of ['m5.large', 'c5.large'].entries())
+        nodes[i].labels = { 'node.kubernetes.io/instance-type': type };
+      return {
+        nodes,
+        workloads,
+        commitments: instanceType && [{ instanceType, count: 1, pricePerHour: 0.2 }],
+      };
+    };
+    const plan = await propose({ snapshot: reserving(before), policy: AUTOMATIC });
+    const next = reserving(after);
+    next.workloads[0].labels = { build: '2' };
+    await ask('PUT', '/snapshot', next);
+    expect(await claim(plan)).toMatch(outcome);
+  },
+);

@@ -32,6 +32,29 @@ export const APPROVED_DRAINS: readonly Story[] = [
       await team.assertPlans('applied', ...later.map(() => 'lapsed'));
     }),
   ),
+  teamStory(
+    "a person's drain runs although it is behind 21 plans of the policy",
+    BEFORE_WINDOW,
+    async (team) => {
+      await team.request(evacuate('d'));
+      await team.approve(1);
+      await approveByPolicy();
+      for (let i = 0; i < 21; i++) await ask('POST', '/plans', { options: {} });
+      await team.site.wait(70);
+      assert.equal((await ask('GET', team.path)).state, 'applied');
+    },
+  ),
+  teamStory('a node that was drained by hand is not drained again', BEFORE_WINDOW, async (team) => {
+    await requestApproved(team, evacuate('a'));
+    team.site.cordon('a', true);
+    for (const name of team.site.appsOn('a')) team.dropWorkload(name);
+    await team.site.wait(6);
+    team.site.cordon('a', false);
+    await team.start('new', 'a', 500);
+    await team.site.wait(70);
+    await team.assertPlans('lapsed');
+    assert.equal(team.at('new'), 'a');
+  }),
   teamStory('a wider drain replaces its predecessor', BEFORE_WINDOW, async (team) => {
     for (const nodes of ['d', 'ad']) await requestApproved(team, evacuate(nodes));
     await team.site.wait(70);
