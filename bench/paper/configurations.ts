@@ -34,12 +34,7 @@ function canBreak(snapshot: Snapshot): (call: Call) => boolean {
   return ({ maxLatencyMicroseconds }) => (maxLatencyMicroseconds ?? slowest) < slowest;
 }
 
-/** How many calls have a limit that can break: the paper's colocation constraints in the narrow sense. */
+/** How many calls have a limit that can break: the paper's colocation constraints. */
 export function breakableCalls(snapshot: Snapshot): number {
   return (snapshot.calls ?? []).filter(canBreak(snapshot)).length;
-}
-
-/** Drops the calls whose limit cannot be broken, which leaves the valid plans unchanged. */
-export function withBreakableCalls(snapshot: Snapshot): Snapshot {
-  return { ...snapshot, calls: (snapshot.calls ?? []).filter(canBreak(snapshot)) };
 }

@@ -9,15 +9,13 @@ import { replicasToRoll } from '../../src/solver/baselines/rolling-update.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
-import { breakableCalls, withBreakableCalls } from './configurations.ts';
+import { breakableCalls } from './configurations.ts';
 
 /** The compared schemes. */
 export const SCHEMES = {
   optimal: { strategy: 'exact', label: 'Optimal' },
   oneSlot: { strategy: 'exact', maxSlots: 1, label: 'Optimal, one slot' },
   heuristic: { strategy: 'heuristic', label: 'Heuristic' },
-  // Algorithm 1 again, with partners only where a limit can break: the paper can be read either way.
-  narrow: { strategy: 'heuristic', label: 'Heuristic, breakable limits' },
   RC: { strategy: 'recreate', label: 'RC' },
   RU: { strategy: 'rolling-update', label: 'RU' },
 } as const;
@@ -70,9 +68,8 @@ export async function measure(
     workLimit,
     ...(scheme === 'oneSlot' ? { maxSlots: 1 } : {}),
   };
-  const asked = scheme === 'narrow' ? withBreakableCalls(snapshot) : snapshot;
   const started = process.cpuUsage();
-  const { plan, rejected } = await solve(asked, options, engine, SOLVER_VERSION);
+  const { plan, rejected } = await solve(snapshot, options, engine, SOLVER_VERSION);
   const { user, system } = process.cpuUsage(started);
   if (rejected.length > 0) throw new Error(`${scheme}: the plan breaks a rule: ${rejected[0].message}`);
   return { scheme, alpha, ...numbersOf(snapshot, options, plan, scheme), cpuSeconds: (user + system) / 1e6 };

@@ -35,7 +35,7 @@ const EXACT: readonly Asked[] = [
   ['unit', 'optimal', ALPHA],
   ['unit', 'oneSlot', ALPHA],
 ];
-const OTHERS: readonly Asked[] = (['heuristic', 'narrow', 'RC', 'RU'] as const).map(
+const OTHERS: readonly Asked[] = (['heuristic', 'RC', 'RU'] as const).map(
   (scheme): Asked => ['unit', scheme, ALPHA],
 );
 /** Fig. 5 asks for every α in both pricings, which are one at α = 0. */

@@ -1,10 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import {
-  breakableCalls,
-  configuration,
-  seedsOf,
-  withBreakableCalls,
-} from '../../bench/paper/configurations.ts';
+import { breakableCalls, configuration, seedsOf } from '../../bench/paper/configurations.ts';
 import { fill } from '../../bench/paper/document.ts';
 import { measure } from '../../bench/paper/measure.ts';
 
@@ -42,7 +37,6 @@ describe('configurations of the evaluation', () => {
       calls: [call('b', ms(50)), call('c', ms(50) - 1), call('d')],
     };
     expect(breakableCalls(snapshot)).toBe(1);
-    expect(withBreakableCalls(snapshot).calls).toEqual([snapshot.calls[1]]);
   });
 });
 
@@ -57,7 +51,7 @@ describe('schemes of the evaluation', () => {
       breakableKeptPercent: 100,
       violations: {},
     });
-    for (const scheme of ['oneSlot', 'heuristic', 'narrow'] as const) {
+    for (const scheme of ['oneSlot', 'heuristic'] as const) {
       const other = await measure(snapshot, scheme, '0.1', 60e6);
       expect(other.value, scheme).toBeGreaterThanOrEqual(optimal.value);
       expect(other.keptPercent, scheme).toBe(100);
