@@ -152,3 +152,25 @@ test('on drawn clouds, as few moves cross as brute force needs on the same nodes
     expect(crossing, `seed ${seed}`).toHaveLength(fewestCrossings(staying, moved));
   }
 });
+
+test('replicas that stay in their cloud are spread over its nodes', async () => {
+  const nodes = Array.from({ length: 12 }, (_, i) => ({
+    ...node(`n${i}`),
+    location: i % 2 ? 'gcp' : 'aws',
+    allocatable: { cpu: 4 },
+  }));
+  // Each service as CPU:NODES.
+  const services = `0.5:1,3,5,7 0.5:0 0.25:2,4,6 0.5:9,11,5 0.5:8,10,6 0.5:10,8,0 0.5:6,8,4 0.5:3,5,7,11 0.1:4
+    0.5:3,5,9 1:0,4 1:6,8,4,2 0.1:0,8,6,4 1:1 0.5:5,3,9 1:3,11,1,5`;
+  const workloads = services.split(/\s+/).map((text, i) => {
+    const [cpu, ...hosts] = text.split(/[:,]/);
+    return app(`s${i}`, Number(cpu), ...hosts.map((host) => `n${host}`));
+  });
+  const plan = await planOf({ nodes, workloads }, { workLimit: 300_000 }, engine);
+  const cloudOf = (name) => nodes.find((each) => each.name === name).location;
+  const crossing = movesIn(plan).filter(({ from, to }) => cloudOf(from) !== cloudOf(to));
+  expect([plan.bill.saved, movesIn(plan).length, crossing.length]).toEqual(['1', 12, 2]);
+  // Without the last pass, five replicas join a sibling.
+  const counts = plan.placement.flatMap((each) => Object.values(each.nodes));
+  expect(counts.reduce((sum, count) => sum + count - 1, 0)).toBeLessThanOrEqual(2);
+});
