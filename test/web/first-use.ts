@@ -44,4 +44,29 @@ export const firstUse: Cases = {
     await button(page, 'Execute').click();
     await see(operation.locator('.live-responses-table'), /"saved": "0.4"/);
   },
+
+  async "the API reference's form uploads a dump, and gets the answer that curl gets"(page) {
+    await page.goto(`${local.url}/docs#/plans/createPlan`);
+    const operation = page.locator('#operations-plans-createPlan');
+    await button(page, 'Try it out').click();
+    await operation.locator('.body-param-content-type select').selectOption('multipart/form-data');
+    await operation.locator('input[type=file]').first().setInputFiles('examples/bill/dump.json');
+    const [answer] = await Promise.all([page.waitForResponse(/v1\/plans/), button(page, 'Execute').click()]);
+    assert.equal(answer.status(), 200);
+    const body = new FormData();
+    body.append('dump', new Blob([JSON.stringify(example('bill/dump'))]));
+    const direct = await fetch(`${local.url}/v1/plans`, { method: 'POST', body });
+    assert.deepEqual((await answer.json()).bill, (await direct.json()).bill);
+  },
+
+  async "a blocker's remedy has the width of its card on a phone and on a desktop"(page) {
+    await upload(page, 'shop.json', example('shop/snapshot'));
+    const card = region(page, 'Blockers');
+    for (const width of [390, 1280]) {
+      await page.setViewportSize({ width, height: 900 });
+      const [outer, remedy] = [await card.boundingBox(), await card.locator('.remedy').first().boundingBox()];
+      assert.ok(remedy.width > 0.75 * outer.width && remedy.x + remedy.width <= width, `at ${width} pixels`);
+    }
+    await audit(page, 'blockers');
+  },
 };

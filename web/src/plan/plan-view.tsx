@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { counted } from '../../../src/model/values/counted.ts';
 import { blockerText, subjectsOf } from '../../../src/planning/report/blockers.ts';
 import { findingsOf } from '../../../src/planning/report/findings.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
@@ -167,21 +168,16 @@ export function PlanView({
         {curve}
         {blockers.length > 0 && (
           <Card title="Blockers" hint="What keeps nodes in use, the most expensive first.">
-            <Table
-              label="Blockers by cost"
+            <List
               initial={4}
-              rows={blockers}
-              columns={{
-                Cause: ({ cause }) => <span class="badge">{cause}</span>,
-                Nodes: ({ nodes }) => nodes.length,
-                [`${currency} a month`]: ({ monthlyCost }) => roughly(monthlyCost),
-                Remedy: (blocker) => (
-                  <>
-                    {blockerText(blocker, report)}
-                    <p class="muted">{someOf(subjectsOf(blocker), 80)}</p>
-                  </>
-                ),
-              }}
+              items={blockers.map((blocker) => (
+                <>
+                  <span class="badge">{blocker.cause}</span>{' '}
+                  <strong>{`${counted(blocker.nodes.length, 'nodes')}, ${roughly(blocker.monthlyCost)} ${currency} a month`}</strong>
+                  <p class="remedy">{blockerText(blocker, report)}</p>
+                  <p class="muted">{someOf(subjectsOf(blocker), 80)}</p>
+                </>
+              ))}
             />
           </Card>
         )}
