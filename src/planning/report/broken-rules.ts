@@ -1,4 +1,4 @@
-/** The rules that the cluster breaks today, and whether a plan mends them. */
+/** The rules that the cluster breaks today, and whether a plan fixes them. */
 import { applyPlan } from '../../model/apply-plan.ts';
 import { indexSnapshot } from '../../model/check/indexed-snapshot.ts';
 import { inheritedViolations } from '../../model/check/inherited.ts';
@@ -34,7 +34,7 @@ export function overloadedNodes(broken: readonly Violation[] = []): number {
   return new Set(broken.filter(isOverload).map(({ subject }) => subject.split(' ')[0])).size;
 }
 
-/** Such as `requests exceed the capacity of n1 (cpu), and this plan mends that`. */
+/** Such as `requests exceed the capacity of n1 (cpu), and this plan fixes that`. */
 export function brokenRuleTexts({ plan, stillBroken: left }: Pick<Report, 'plan' | 'stillBroken'>): string[] {
   const faultOf = ({ rule }: Violation): string => FAULTS[rule] ?? `the rule ${rule} fails for`;
   return Array.from(Map.groupBy(plan.inherited, faultOf), ([fault, all]) => {
@@ -43,9 +43,9 @@ export function brokenRuleTexts({ plan, stillBroken: left }: Pick<Report, 'plan'
     );
     // The report of an earlier release does not say what remains.
     if (!left) return `${fault} ${firstAndMore(names)}`;
-    const mended = all.length - left.filter((each) => faultOf(each) === fault).length;
+    const fixed = all.length - left.filter((each) => faultOf(each) === fault).length;
     const outcome =
-      mended === 0 ? 'does not mend that' : mended === all.length ? 'mends that' : `mends ${mended} of them`;
+      fixed === 0 ? 'does not fix that' : fixed === all.length ? 'fixes that' : `fixes ${fixed} of them`;
     return `${fault} ${firstAndMore(names)}, and this plan ${outcome}`;
   });
 }

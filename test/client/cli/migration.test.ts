@@ -92,7 +92,7 @@ test.each<[string, Partial<Workload>]>([
 test('a missed limit leads to a repair, and the agent to its policy', async () => {
   expect(await screen(tightLimit())).toContain('Meet 1 more limit with --repair: 1 of 1 limits met, 2 moves');
   expect(await screen(tightLimit(), '--repair')).toContain(
-    'limit of default/login -> default/db, and this plan mends that',
+    'limit of default/login -> default/db, and this plan fixes that',
   );
   const { facts } = forAgent(await report(file(tightLimit())), 'automatic');
   expect(facts.join()).toContain('policy.rebalance: true');
@@ -114,7 +114,7 @@ test('an overloaded node is named, with its remedy', async () => {
     workloads: [{ name: 'web', requests: { cpu: 1.5 }, replicas: { a: 3, b: 1 } }],
   };
   const text = await screen(snapshot);
-  expect(text).toContain('requests exceed the capacity of a (cpu), and this plan does not mend that');
+  expect(text).toContain('requests exceed the capacity of a (cpu), and this plan does not fix that');
   expect(text).toContain('Relieve 1 overloaded node with --repair: 1 move');
-  expect(await screen(snapshot, '--repair')).toContain('a (cpu), and this plan mends that');
+  expect(await screen(snapshot, '--repair')).toContain('a (cpu), and this plan fixes that');
 });
