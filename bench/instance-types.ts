@@ -11,7 +11,7 @@ import { OUTSIDE_DATA } from './outside-data.ts';
 
 /** General, compute and memory families of each cloud's last three generations, without metal and local-SSD variants. */
 const RECENT =
-  /^([cmr][789][a-z-]*\.(?!metal)|Standard_[DEF]\d+[a-z]*_v[456]$|[cent][234][adn]?-(standard|highmem|highcpu)-\d+$)/;
+  /^([cmr][789][a-z-]*\.(?!metal)|Standard_[DEF]\d+[a-z]*_v[4-9]$|[cent][234][adn]?-(standard|highmem|highcpu)-\d+$)/;
 const LISTS = ['aws-on-demand-us-east-1.json', 'azure-eastus.csv', 'gcp-pricing.yml'].map(
   (name) => `catalogs/${name}`,
 );

@@ -28,7 +28,7 @@ export interface MachineType {
 /** Where and when the list prices were read. */
 export const PRICE_LISTS: Readonly<Record<Cloud, { region: string; date: string }>> = {
   aws: { region: 'us-east-1', date: '2026-08-06' },
-  azure: { region: 'eastus', date: '2024-03-25' },
+  azure: { region: 'eastus', date: '2026-06-18' },
   google: { region: 'us-central1', date: '2026-07-30' },
 };
 
