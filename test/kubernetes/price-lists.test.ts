@@ -81,3 +81,16 @@ test('a list of sizes is priced by the price file or by estimates, and its burst
   );
   expect(pools.map(({ pricePerHour }) => pricePerHour)).toEqual(['0.085', '0.09']);
 });
+
+test.each([
+  'BilledCost,ChargeDescription,Tags\n0.192,One hour,"{""team"": ""shop""}"\n',
+  'Costs of May\r\n\r\n"lineItem/UnblendedCost";"resourceTags/user:team"\r\n0,192;a: b\r\n',
+  'BilledCost\tTags\n0.192\t{"team": "shop"}\n',
+])('a billing export is told which columns it needs: %j', (text) => {
+  expect(() => parsePrices(text, () => {})).toThrow('a table with the column instanceType');
+});
+
+test('commas in a comment or a flow collection do not make YAML a table', () => {
+  const text = '# May, June\nnodePrices: { a: 1,\n  b: 2 }\n';
+  expect(parsePrices(text, () => {}).nodePrices).toEqual({ a: 1, b: 2 });
+});
