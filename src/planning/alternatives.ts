@@ -22,7 +22,8 @@ import type { OfferNote } from '../model/warnings/causes.ts';
 import type { ObjectIndex } from './object-index.ts';
 import { withoutPins } from './solve-request.ts';
 
-export interface CatalogSettings extends Pick<Given, 'prices' | 'currency'> {
+export interface CatalogSettings
+  extends Pick<Given, 'prices' | 'currency' | 'nodePrices' | 'nodeTotalHourlyCost'> {
   /** The instance types on offer. Default: those of `prices`, or without any the built-in ones. */
   catalog?: Pick<Given, 'prices' | 'currency'> | undefined;
   /** Kinds of instance types to offer beside the ordinary ones. */
@@ -89,6 +90,8 @@ function offersOf(
     volumes: objects.all('PersistentVolume'),
     storageClasses: objects.all('StorageClass'),
     prices: settings.prices,
+    nodePrices: settings.nodePrices,
+    nodeTotalHourlyCost: settings.nodeTotalHourlyCost,
     bySite: new Map(),
   };
   const notes = new Map<string, OfferNote>();

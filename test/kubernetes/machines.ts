@@ -103,6 +103,8 @@ export function offered(
     volumes: index.all('PersistentVolume'),
     storageClasses: index.all('StorageClass'),
     prices: given.prices,
+    nodePrices: given.nodePrices,
+    nodeTotalHourlyCost: given.nodeTotalHourlyCost,
   };
   const rows = csv === undefined ? undefined : parsePrices(csv, () => {}).prices;
   const pools = buildCatalog(rows, source, (text) => notes.push(text), request).offers.map(

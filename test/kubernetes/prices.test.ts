@@ -101,3 +101,38 @@ test('a row for another capacity type is named', () => {
   });
   expect(warningsOf(answer, 'no-price')[0]).toContain('its row has capacityType "reserved", not "on-demand"');
 });
+
+describe("OpenCost's price of a spot node", () => {
+  const labels = { ...LABELS, 'karpenter.sh/capacity-type': 'spot' };
+
+  test.each<[string, string, Given, Json, string]>([
+    ['is estimated at the list price', '0.096', {}, {}, '0.0336'],
+    ['is estimated at 98 % of it', '0.09408', {}, {}, '0.0336'],
+    ['stays below that', '0.094', {}, {}, '0.094'],
+    ['stays without estimates', '0.096', { estimatePrices: false }, {}, '0.096'],
+    ['stays in another currency', '0.096', { currency: 'EUR' }, {}, '0.096'],
+    ['stays for an unknown type', '9', {}, { 'node.kubernetes.io/instance-type': 'i4i.large' }, '9'],
+  ])('%s', (_, reported, given, more, expected) => {
+    const answer = converted(list(node('n1', {}, { labels: { ...labels, ...more } })), {
+      estimatePrices: true,
+      nodeTotalHourlyCost: [sample(reported)],
+      ...given,
+    });
+    expect(answer.snapshot.nodes[0].pricePerHour).toBe(expected);
+    expect(warningsOf(answer, 'price-estimated')).toEqual(
+      expected === reported ? [] : [expect.stringContaining('OpenCost reports no spot discount')],
+    );
+  });
+});
+
+test.each([
+  ['SpotAsPriceGo', '0.04', 1],
+  ['SpotWithPriceLimit', '0.04', 1],
+  ['NoSpot', '0.2', 0],
+])("Alibaba's strategy %s takes its own row, or else the on-demand one", (strategy, price, warnings) => {
+  const labels = { ...LABELS, 'node.alibabacloud.com/spot-strategy': strategy };
+  expect(priceOf({ prices: [row('0.2'), row('0.04', { capacityType: 'spot' })] }, { labels })).toBe(price);
+  const answer = converted(list(node('n1', {}, { labels })), { prices: [row('0.2')], currency: 'CNY' });
+  expect(answer.snapshot).toMatchObject({ currency: 'CNY', nodes: [{ pricePerHour: '0.2' }] });
+  expect(warningsOf(answer, 'price-estimated')).toHaveLength(warnings);
+});

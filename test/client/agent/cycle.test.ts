@@ -420,3 +420,26 @@ describe('policy.rebalance', () => {
     );
   });
 });
+
+test.each([
+  ['on-demand', true],
+  ['spot', false],
+])('at estimated prices, a slightly cheaper type replaces %s nodes: %s', async (capacityType, isDue) => {
+  const hosts = ['a', 'b', 'c', 'd', 'e', 'f'];
+  const key = 'karpenter.sh/capacity-type';
+  const labels = { ...IN_POOL.labels, 'karpenter.sh/nodepool': 'main', [key]: capacityType };
+  const machines = hosts.map((name) => machine(name, 'm5.xlarge', labels));
+  for (const { metadata } of machines)
+    Object.assign(metadata as object, { finalizers: ['karpenter.sh/termination'] });
+  const objects = [
+    ...machines,
+    nodePool([{ key, operator: 'In', values: [capacityType] }]),
+    ...deployment('web', hosts, requesting({ cpu: '3500m', memory: '13Gi' })),
+  ];
+  const policy = { minimumSaving: '1%', surplusFor: '0s', workLimit: 100_000 };
+  const { due } = await cycle(objects, policy, {}, 'automatic', {
+    open: 'karpenter',
+    emptied: 'karpenter',
+  });
+  expect(Boolean(due)).toBe(isDue);
+});
