@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { responseTime } from '../../client/cluster/response-times.ts';
 import { seen } from '../../client/cluster/source.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
-import { imitateGoogle } from './google.ts';
+import { imitateGoogle } from './relay.ts';
 
 const HOUR = 3_600;
 const DAY = 24 * HOUR;

@@ -16,7 +16,7 @@ const run = (...argv: string[]) =>
     argv,
     (file) => files[file] ?? '',
     async (url) => {
-      asked = url;
+      asked ??= url;
       return files['now'] ?? '';
     },
   );

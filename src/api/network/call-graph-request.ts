@@ -12,6 +12,7 @@ import { type CallChange, difference } from '../../network/difference.ts';
 import { toDot } from '../../network/dot.ts';
 import { drawnEdges } from '../../network/drawing.ts';
 import { toSvg } from '../../network/svg.ts';
+import type { Ends } from '../../network/traffic-series.ts';
 import { CallEdge } from './call-graph-format.ts';
 
 /** The request format of `POST /v1/call-graphs`, and its validation. */
@@ -94,6 +95,11 @@ export interface DrawnGraph extends CallGraph {
 }
 
 export function readCallGraphRequest(body: unknown): DrawnGraph | InputErrors {
+  return graphWithCalls(body, []);
+}
+
+/** @param known calls that exist even if the request has no series for them */
+export function graphWithCalls(body: unknown, known: readonly Ends[]): DrawnGraph | InputErrors {
   const errors = new ErrorList();
   const inAnswers = new ErrorList();
   const [counters, bytesPerSecond] = ['counters', 'bytesPerSecond'].map((key) => field(body, key));
@@ -107,6 +113,7 @@ export function readCallGraphRequest(body: unknown): DrawnGraph | InputErrors {
       reporters: options.reporters ?? ['source', 'waypoint', 'destination'],
       namespace: options.namespace ?? 'default',
       replicas: options.replicas ?? false,
+      known,
     },
     inAnswers,
   );
