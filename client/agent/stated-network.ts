@@ -1,4 +1,5 @@
 import { refKey, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { isLatencyNote } from '../../src/network/region-latency.ts';
 import type { StatedNetwork } from '../../src/network/stated-network.ts';
 import { withNetwork } from '../../src/network/with-network.ts';
 import { withoutIdleCalls } from '../../src/planning/settings/stale-names.ts';
@@ -21,5 +22,6 @@ export function withStandingNetwork(
   );
   for (const name of gone) warn(`networkFile: ignored the calls of ${name}, which has no pods`);
   const joined = withNetworkFile(...withoutIdleCalls(snapshot, network, gone), 'networkFile', warn);
+  for (const { message } of joined.warnings?.filter(isLatencyNote) ?? []) warn(`networkFile: ${message}`);
   return withTrafficPrices(withNetwork(joined, { bandwidth }));
 }

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Agent } from '../../client/agent/agent.ts';
-import type { Kube } from '../../client/cluster/kube.ts';
 import { measuredCalls } from '../../client/cluster/traffic.ts';
 import { callGraphCommand } from '../../client/commands/tools/call-graph.ts';
 import { run } from '../../client/run.ts';
 import { readCallGraphRequest } from '../../src/api/network/call-graph-request.ts';
 import { Plan } from '../../src/model/plan.ts';
 import type { SnapshotCall } from '../../src/network/call-graph.ts';
+import { MemoryKube } from '../client/memory-kube.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
 import { imitateGoogle, refusingRelay } from './relay.ts';
 import { startPrometheus } from './server.ts';
@@ -157,12 +157,18 @@ async function checkAgentWithoutTraffic(prometheus: string): Promise<void> {
   const say = (line: string): void => {
     if (said.push(line) === 3) stop.abort();
   };
-  const kube = { get: () => Promise.reject(new Error(`forbidden ${said.length}`)) } as unknown as Kube;
+  const parts = { viewCluster: () => Promise.reject(new Error(`forbidden ${said.length}`)), reports: false };
   const config = {
     ...{ service: { url: prometheus, deployment: 'shop' }, snapshotSeconds: 0.01, prices: {}, terms: {} },
     ...{ policy: { namespaces: ['shop'] }, usage: { prometheus, selector: only('sharedStore') } },
   };
-  await new Agent(kube, {}, config, { say, out: say, confirm: async () => false, env: {} }).work(stop.signal);
+  await new Agent(
+    new MemoryKube().kube,
+    {},
+    config,
+    { say, out: say, confirm: async () => false, env: {} },
+    parts,
+  ).work(stop.signal);
   assert.equal(said.filter((line) => line.includes('2 clusters')).length, 1);
 }
 

@@ -107,6 +107,23 @@ export const calls: Cases = {
     await see(region(page, 'Summary'), '1 of 1 limits met');
   },
 
+  async 'calls: a table of regions is a network file, beside a table of prices'(page) {
+    const table = 'ms,us-east-1,us-west-2\nus-east-1,,70\nus-west-2,70,\n';
+    const [dump, calls] = [saved('dump.json', DUMP), saved('calls.json', NETWORK.calls)];
+    await choose(page, dump, saved('bare.csv', table.replace('ms', '')));
+    await see(page.getByRole('alert'), /bare.csv.*no unit/s);
+    const prices = saved('types.csv', 'instanceType,pricePerHour,cpu\nm5.large,0.1,2\n');
+    await choose(page, dump, saved('regions.csv', table), calls, prices);
+    await see(region(page, 'Call graph'), '0 → 70 ms');
+
+    await button(page, 'Change options').click();
+    await page
+      .getByLabel('Choose network files')
+      .setInputFiles(saved('later.csv', table.replaceAll('70', '80')));
+    await button(page, 'Plan again').click();
+    await see(region(page, 'Call graph'), '0 → 80 ms');
+  },
+
   async 'calls: a faulty network file is named'(page) {
     const [dump, network] = [saved('dump.json', DUMP), saved('links.json', NETWORK)];
     for (const [files, message] of [

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { LIMITED_CALLS, REGION_DUMP, REGION_TABLE } from '../generate/region-table.ts';
 import { CHATTY, CROWDED, LATE, MISSED_PATH, NOISY } from '../generate/regions.ts';
 import { tiedPair } from '../generate/tied-pair.ts';
 import { tightLimit } from '../generate/tight-limit.ts';
@@ -124,4 +125,26 @@ test('a report names what holds an application, and what a repair would mend', a
     stillBroken: [{ rule: 'latency' }],
     withRepair: { limitsMet: 1, monthlyCost: '0', options: { repair: true } },
   });
+});
+
+test("a table of regions reaches a dump's plan, which says what it assumes", async () => {
+  const network = { latency: REGION_TABLE, calls: LIMITED_CALLS };
+  const post = (given: unknown) =>
+    [
+      asJson({ objects: REGION_DUMP, network: given }),
+      asForm({
+        dump: JSON.stringify(REGION_DUMP),
+        network: typeof given === 'string' ? given : JSON.stringify(given),
+      }),
+    ].map((body) => send('POST', 'plans?reserve=none', body));
+  const [limited, plain] = [
+    await Promise.all(post(network).map((each) => json(each))),
+    await Promise.all(post(REGION_TABLE).map((each) => json(each))),
+  ];
+  for (const plan of limited) expect(plan.slots).toMatchObject([{ moves: [{ to: 'near' }] }]);
+  for (const plan of [...limited, ...plain]) expect(JSON.stringify(plan.warnings)).toContain('2 ms apart');
+  for (const problem of await Promise.all(post(REGION_TABLE.replace('ms', 'Source'))))
+    expect(await problem.json()).toMatchObject({
+      errors: [{ pointer: '/network', message: expect.stringContaining('no unit') }],
+    });
 });

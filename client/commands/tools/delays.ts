@@ -32,8 +32,8 @@ export const delays: Command = {
   summary: 'Build a latency matrix from measurements',
   help: `kubectl restow delays [FILE...] [options]
 
-Prints median latencies. FILE (default: standard input) is CSV with the columns from, to, one of
-microseconds, milliseconds and seconds, and optionally time (Unix seconds or ISO 8601). It may also
+Prints median latencies. FILE (default: standard input) is CSV or Markdown with the columns from,
+to, a unit such as ms or microseconds, and optionally time (Unix seconds or ISO 8601). It may also
 be a square table with a row for each source, and the unit in its top left cell or in every cell.
 
 ${flagHelp(FLAGS)}`,

@@ -36,7 +36,7 @@ const others = {
     .max(8_388_608)
     .optional()
     .describe(
-      'CSV with a header line and the columns `from`, `to`, one of `microseconds`, `milliseconds` and `seconds`, and optionally `time` (Unix seconds). Or a square table with a row for each source, and the unit in its top left cell or in every cell.',
+      'CSV or Markdown with a header line and the columns `from`, `to`, a unit such as `microseconds`, `ms` or `latency_ms`, and optionally `time` (Unix seconds). Or a square table with a row for each source, and the unit in its top left cell or in every cell.',
     ),
   nodes: z
     .array(MeasuredNode)

@@ -220,7 +220,8 @@ export function OptionsForm({
           />
         </label>
         <span class="muted">
-          {input.network?.map(({ name }) => name).join(', ') || 'Latencies and calls, as JSON or YAML.'}
+          {input.network?.map(({ name }) => name).join(', ') ||
+            'Latencies and calls, as JSON or YAML, or a table of latencies.'}
         </span>
       </div>
       <details>
