@@ -8,14 +8,14 @@ import type { Disturbances } from '../runs/disturbances.ts';
 import { MILLICORES } from '../runs/draw.ts';
 import type { Approves } from '../runs/drawn.ts';
 import type { History } from '../runs/history.ts';
-import { requestedOn } from '../runs/state.ts';
+import { isInLastSlot, requestedOn } from '../runs/state.ts';
 import { SERVICE, SimulatedService } from '../targets/service.ts';
 import { ask, plans, type Shown } from './person.ts';
 
 export const APPROVE_MODE = { mode: 'approve', service: SERVICE };
 const LOOK_S = 20;
-/** The agent learns of a rejection when it renews its claim, every 30 seconds. */
-const RENEWAL_S = 31;
+/** The agent trusts the service's last answer for this long. */
+const KNOWN_AFTER_S = 1;
 
 export class Approver {
   readonly #scene: Scene;
@@ -56,8 +56,9 @@ export class Approver {
       const all = await plans();
       const open = all.find(({ id, state }) => state === 'proposed' && !this.#decided.has(id));
       const busy = all.find(({ state }) => state === 'claimed' || state === 'approved');
-      if (busy?.state === 'claimed' && this.#approves.rejects === 'running')
-        await this.#reject(busy.id, RENEWAL_S);
+      const { rejects } = this.#approves;
+      const isDue = rejects === 'running' || (rejects === 'last slot' && isInLastSlot(this.#scene));
+      if (busy?.state === 'claimed' && isDue) await this.#reject(busy.id, KNOWN_AFTER_S);
       if (open && !busy) await this.#approve(open.id);
     });
   }

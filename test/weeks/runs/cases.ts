@@ -1,7 +1,7 @@
 /** Runs that the generator draws too seldom. The judge reads them like any other, and each also states its outcome. */
 import assert from 'node:assert/strict';
 import { PINNED } from '../rules/scene.ts';
-import { drawBasicRun, drawRun, STORE } from './draw.ts';
+import { drawBasicRun, drawTimedRun, STORE } from './draw.ts';
 import type { Disturbance } from './drawn.ts';
 import { type Case, fail, fixed } from './fixed.ts';
 import type { History } from './history.ts';
@@ -36,25 +36,25 @@ export const CASES: readonly Case[] = [
     'a limit that others broke does not excuse one that the run broke',
     553,
     /Paused: the run cannot finish/,
-    drawRun,
+    drawTimedRun,
   ),
   seeded(
     'an API error during an undo does not make a failed plan applied',
     8810217,
     /^(?!.*automatic applied).*Retrying/s,
-    drawRun,
+    drawTimedRun,
   ),
   seeded(
     'a pause holds after the wait before a repair',
     8810446,
     /to terminate.*Paused: a pause was requested/s,
-    drawRun,
+    drawTimedRun,
   ),
   seeded(
     'a resume outwaits a withdrawn copy that stops slowly',
     8810367,
     /are withdrawn.*Done: 5 moves/s,
-    drawRun,
+    drawTimedRun,
   ),
   fixed(
     'a drain that evicts restarts a slow pod once',

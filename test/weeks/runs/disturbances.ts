@@ -57,7 +57,7 @@ export class Disturbances {
       if (event.at !== moment) continue;
       this.#waiting.delete(event);
       // The model's controllers must finish their pass first.
-      if (event.afterS || /^(pod|restart|split)/.test(moment))
+      if (event.afterS || /^(pod|restart|split|last)/.test(moment))
         this.after(event.afterS ?? 0, () => this.#strike(event));
       else if (!this.#isOver) this.#strike(event);
     }

@@ -27,9 +27,15 @@ export type StartFailure = (typeof FAILURES)[number];
 export type Blip = 'webhook' | 'api' | 'lost-answer';
 export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'kill';
 
-/** A step of the person, the first broken limit or eviction, or the run's nth new pod, restart or write. */
+/** A step of the person, the first broken limit or eviction, the last slot's start, or the run's nth new pod, restart or write. */
 export type Moment =
-  'plan' | 'start' | 'stopped' | 'split' | 'eviction' | `${'pod' | 'restart' | 'write'} ${number}`;
+  | 'plan'
+  | 'start'
+  | 'stopped'
+  | 'split'
+  | 'eviction'
+  | 'last slot'
+  | `${'pod' | 'restart' | 'write'} ${number}`;
 
 export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
   | {
@@ -105,7 +111,7 @@ export interface Approves {
   /** Whether a pod that must restart arrives on one of its nodes. */
   readonly hasNewMember: boolean;
   readonly change?: Disturbance | undefined;
-  readonly rejects?: 'waiting' | 'running' | undefined;
+  readonly rejects?: 'waiting' | 'running' | 'last slot' | undefined;
 }
 
 export interface Drawn extends Layout {

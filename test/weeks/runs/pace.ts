@@ -84,4 +84,19 @@ export function* keepsPoolBudget(history: History): Iterable<Finding> {
     if (pool && exceedsBudget(pool, [node])) yield ["a deletion exceeds the NodePool's budget"];
 }
 
-export const PACE: Record<string, RunPromise> = { keepsSlotLimit, soaks, keepsPoolBudget };
+/** An autoscaler would evict a failed workload from a node that its neighbours have left. */
+function* keepsNeighbours(history: History, { by, goal, apps }: Drawn): Iterable<Finding> {
+  if (goal || (by !== 'apply' && by !== 'agent')) return;
+  const { empties = [] } = history.last('planned') ?? {};
+  for (const { begin, sources } of batchesOf(history)) {
+    const own = history.before(history.after(begin).all('batch', 'run')[0]).after(begin);
+    for (const { app, isSteered } of own.failedStarts) {
+      const [node = '', , more] = apps[app] ?? [];
+      const stays = isSteered && !more?.kind && !history.all('ready').some((each) => each.app === app);
+      if (stays && empties.includes(node) && sources.includes(node))
+        yield ['a batch takes the neighbours from a workload that has failed'];
+    }
+  }
+}
+
+export const PACE: Record<string, RunPromise> = { keepsSlotLimit, soaks, keepsPoolBudget, keepsNeighbours };

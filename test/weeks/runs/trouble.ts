@@ -366,7 +366,9 @@ export const TROUBLE: readonly Story[] = [
     APPLICATION,
     async (scene) => {
       scene.site.cluster.startMsOf = () => MINUTE;
-      await applyApproved(scene, {}, () => Promise.reject(new ClaimLost('rejected')));
+      await applyApproved(scene, {}, async () => {
+        if (scene.site.count(/^Slot 1/)) throw new ClaimLost('rejected');
+      });
       scene.assertSaid(/Incomplete: 1 of 3 slots.*break the rule latency/);
       assert.deepEqual([scene.site.hasRun, scene.site.count(/Rolling back/)], [false, 0]);
     },

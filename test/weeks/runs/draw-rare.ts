@@ -1,0 +1,44 @@
+/** Adds events to a drawn run that independent features would almost never combine into. */
+import { type Random, random } from '../../generate/random.ts';
+import type { Apps } from '../rules/scene.ts';
+import type { Disturbance, Drawn } from './drawn.ts';
+
+/** One of ten further small workloads fails, so that the rest of its batch may go on. */
+function withCrowd(drawn: Drawn, { pick, chance }: Random): Drawn {
+  const { nodes, apps, events, settings } = drawn;
+  // Only a migration, with its cheap node x, is sure to have room.
+  if (!('x' in nodes) || !chance(0.2)) return drawn;
+  const sources = Object.keys(nodes).filter((name) => !'xy'.includes(name));
+  const crowd: Apps = Object.fromEntries(
+    Array.from({ length: 10 }, (_, i) => [`small${i}`, [pick(sources), 50]]),
+  );
+  const how = pick(['ImagePullBackOff', 'ImagePullBackOff', 'CrashLoopBackOff'] as const);
+  return {
+    ...drawn,
+    apps: { ...apps, ...crowd },
+    settings: { ...settings, ...(chance(0.6) && { nodesPerSlot: '100%' }) },
+    events: [
+      ...events.filter((event) => event.do !== 'fail'),
+      { at: 'start', do: 'fail', how, where: 'small0' },
+    ],
+  };
+}
+
+/** A pause, the stop switch or a rejection comes when only the removal of nodes is left to stop. */
+function withLastStop(drawn: Drawn, { pick, chance }: Random): Drawn {
+  const { by, goal, approves, events } = drawn;
+  if (!chance(0.15)) return drawn;
+  const removes = !goal && (by === 'apply' || by === 'agent');
+  if (approves && chance(0.5)) return { ...drawn, removes, approves: { ...approves, rejects: 'last slot' } };
+  const stop: Disturbance = {
+    at: 'last slot',
+    afterS: pick([0, 1, 3, 10]),
+    do: by === 'agent' ? pick(['pause', 'switch'] as const) : 'pause',
+    forS: pick([undefined, 10, 600]),
+  };
+  return { ...drawn, removes, events: [...events.filter((event) => !/pause|switch/.test(event.do)), stop] };
+}
+
+export function withRareEvents(drawn: Drawn, seed: number): Drawn {
+  return withLastStop(withCrowd(drawn, random(seed + 700_000_000)), random(seed + 800_000_000));
+}
