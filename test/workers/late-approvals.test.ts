@@ -336,7 +336,7 @@ test('an evacuation that was done by hand lapses for other executors too', async
 });
 
 test("a policy's plans displace no approval of a person", async () => {
-  const [ofPeople, ofPolicy] = [[], []];
+  const [ofPeople, ofPolicy]: string[][] = [[], []];
   for (let i = 0; i < 7; i++) {
     ofPeople.push(await propose());
     await ask('POST', `${ofPeople[i]}/approve`, i % 2 ? { reason: 'Agreed' } : {});
@@ -357,14 +357,14 @@ test.each([
 ])(
   'a claim counts the commitments of its moment: %s, %s to %s',
   async (costliest, before, after, outcome) => {
-    const reserving = (instanceType) => {
+    const reserving = (instanceType?: string) => {
       const { nodes, workloads } = offer(0.5, costliest === 'rented' ? 0.3 : 0.6);
       for (const [i, type] of ['m5.large', 'c5.large'].entries())
         nodes[i].labels = { 'node.kubernetes.io/instance-type': type };
       return {
         nodes,
         workloads,
-        commitments: instanceType && [{ instanceType, count: 1, pricePerHour: 0.2 }],
+        commitments: instanceType ? [{ instanceType, count: 1, pricePerHour: 0.2 }] : undefined,
       };
     };
     const plan = await propose({ snapshot: reserving(before), policy: AUTOMATIC });

@@ -1,17 +1,23 @@
 import { expect, test } from 'vitest';
+import type { Plan } from '../../src/model/plan.ts';
 import { asJson, json, ROUTES, send } from './planning-routes.ts';
 
 const nodes = [
   { name: 'a', pricePerHour: 2, allocatable: { cpu: 4 } },
   { name: 'b', pricePerHour: 1, allocatable: { cpu: 6 } },
 ];
-const app = (name, cpu, node, more = {}) => ({ name, requests: { cpu }, replicas: { [node]: 1 }, ...more });
+const app = (name: string, cpu: number, node: string, more = {}) => ({
+  name,
+  requests: { cpu },
+  replicas: { [node]: 1 },
+  ...more,
+});
 const full = [app('web', 3, 'a'), app('db', 5, 'b', { movable: false })];
 const overfull = [app('web', 5, 'a'), full[1]];
-const pending = (cpu) => [...full, { name: 'new', requests: { cpu }, replicas: {}, pending: 1 }];
+const pending = (cpu: number) => [...full, { name: 'new', requests: { cpu }, replicas: {}, pending: 1 }];
 const evacuate = { nodes: ['a'] };
-const request = (workloads, options) => asJson({ snapshot: { nodes, workloads }, options });
-const unresolved = ({ warnings }) => warnings.filter(({ cause }) => cause === 'unresolved');
+const request = (workloads: object[], options: object) => asJson({ snapshot: { nodes, workloads }, options });
+const unresolved = ({ warnings }: Plan) => warnings.filter(({ cause }) => cause === 'unresolved');
 
 test.each([
   ['a failed evacuation', full, { evacuate }, ['unmet']],
@@ -50,6 +56,6 @@ test.each(['plans', 'jobs', 'scores', 'reports'])(
 
 test('a report names a failed evacuation only as a risk', async () => {
   const { warnings, risks } = await json(send('POST', 'reports', request(full, { evacuate })));
-  expect(risks.filter(({ code }) => code === 'unmet')).toHaveLength(1);
+  expect(risks.filter(({ code }: { code: string }) => code === 'unmet')).toHaveLength(1);
   expect(JSON.stringify([warnings, risks])).not.toContain('See its field');
 });

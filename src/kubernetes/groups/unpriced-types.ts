@@ -1,7 +1,5 @@
 import { type Candidate, nodesForPending, type PendingLoad, typesForPending } from './shortlist.ts';
 
-/** The cause of the note, which reports show as a risk. */
-export const UNPRICED_TYPE = 'unpriced-type';
 const MOST_NAMED = 5;
 
 /** Finds the prices that a user must state before pending pods can get a node. */
