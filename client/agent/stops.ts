@@ -70,7 +70,7 @@ export class Stops {
     return undefined;
   }
 
-  /** Asks the service whether the plan was rejected, unless it has just answered or is down. */
+  /** Asks the service whether the plan was rejected, unless it has just answered or hung. */
   async isRevoked(order: Order, journal: Journal): Promise<boolean> {
     if (Date.now() >= this.#nextQuestionAt) await this.renew(order, progressText(journal));
     return this.#revokedRun === order.run;
@@ -82,6 +82,7 @@ export class Stops {
    */
   async renew(order: Order, progress: string): Promise<void> {
     const { plan, claim, run } = order;
+    const askedAt = Date.now();
     try {
       if (claim > 0) await this.#service?.renew(plan, claim, CLAIM_S, progress);
       this.#nextQuestionAt = Date.now() + CURRENT_MS;
@@ -92,7 +93,8 @@ export class Stops {
         await this.#cancel(order, REVOKED);
       } else {
         // A service that hangs must not delay every slot and every node.
-        this.#nextQuestionAt = Date.now() + RENEW_MS;
+        const hasHung = Date.now() - askedAt > CURRENT_MS;
+        this.#nextQuestionAt = Date.now() + (hasHung ? RENEW_MS : CURRENT_MS);
       }
     }
   }

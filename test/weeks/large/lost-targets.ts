@@ -8,6 +8,7 @@ import type { Host } from '../ordinary/placement.ts';
 import type { Apps } from '../rules/scene.ts';
 import { Client } from '../runs/client.ts';
 import { STORE } from '../runs/draw.ts';
+import { journalSlots } from '../runs/state.ts';
 import type { Fleet } from './fleet.ts';
 import { awaitMove, beginApply, migration, startAgent, workloadsOn } from './migration.ts';
 
@@ -73,12 +74,30 @@ export const LOST_TARGETS: readonly Story[] = [
     await site.until(PLAN_ENDED);
     assertWentOn(fleet);
   }),
-  turnover('a cordoned target costs a drain no eviction', async (fleet, site) => {
-    const client = new Client(site, drain, 'a', 'b', '--yes', '--evict-rest');
-    site.cordon((await nextTarget(fleet)).name);
-    assert.equal(await client.end(), 0);
-    assertWentOn(fleet);
-  }),
+  turnover(
+    "the failed target of a restart costs a drain's other pods no eviction",
+    async (fleet, site) => {
+      site.cluster.startMsOf = () => 120_000;
+      const client = new Client(site, drain, 'a', '--yes', '--evict-rest', '--allow-recreate');
+      await awaitMove(fleet);
+      site.cluster.fail(journalSlots(fleet.scene)[0].moves.find(({ mode }) => mode === 'recreate')?.to ?? '');
+      assert.deepEqual(
+        [await client.end(), site.count(/^Evicted shop.db/), site.count(/^Evicted shop.web/)],
+        [0, 1, 0],
+      );
+    },
+    { web: ['a', 3500], db: ['a', 4000, STORE], fill: ['xyz', 3000] },
+  ),
+  turnover(
+    'a cordoned target costs a drain no eviction, also beside an earlier cordon',
+    async (fleet, site) => {
+      site.cordon('z');
+      const client = new Client(site, drain, 'a', 'b', '--yes', '--evict-rest');
+      site.cordon((await nextTarget(fleet)).name);
+      assert.equal(await client.end(), 0);
+      assertWentOn(fleet);
+    },
+  ),
   turnover(
     'a restart gets another target if its own is cordoned while copies start',
     async (fleet, site) => {

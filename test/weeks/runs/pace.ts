@@ -90,6 +90,8 @@ function* keepsNeighbours(history: History, { by, goal, apps }: Drawn): Iterable
   const { empties = [] } = history.last('planned') ?? {};
   for (const { begin, sources } of batchesOf(history)) {
     const own = history.before(history.after(begin).all('batch', 'run')[0]).after(begin);
+    // An owner's scale-down takes the very pod that was about to move.
+    if (own.all('change').some(({ change }) => change === 'scale-down')) continue;
     for (const { app, isSteered } of own.failedStarts) {
       const [node = '', , more] = apps[app] ?? [];
       const stays = isSteered && !more?.kind && !history.all('ready').some((each) => each.app === app);

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ConfigMap } from 'kubernetes-types/core/v1';
+import { Service } from '../../../client/agent/service.ts';
 import { ApiError } from '../../../client/cluster/api-error.ts';
 import { commit } from '../../../client/commands/commit.ts';
 import { drain } from '../../../client/commands/drain.ts';
@@ -9,6 +11,7 @@ import { pause } from '../../../client/commands/pause.ts';
 import { resume } from '../../../client/commands/resume.ts';
 import { rollback } from '../../../client/commands/rollback.ts';
 import { CommandLog } from '../../../client/execute/nodes/command-log.ts';
+import { Reconciler } from '../../../client/execute/reconcile.ts';
 import { APPROVE_MODE } from '../approvals/approver.ts';
 import { ask } from '../approvals/person.ts';
 import { MINUTE } from '../cluster.ts';
@@ -99,6 +102,36 @@ const OF_COMMANDS: readonly Story[] = [
     await site.run(pause);
     assert.deepEqual([await client.end(), await site.run(resume), site.cordoned], [1, 0, 'a']);
   }),
+  stopped(
+    'a pause during the listing and repair before a slot prevents it',
+    ONE,
+    async ({ scene, history }, site) => {
+      await scene.plan();
+      // Both take no time in the model, so the pause has to come from within.
+      const { next } = Reconciler.prototype;
+      const mocked = mock.method(Reconciler.prototype, 'next', async function (this: Reconciler) {
+        await site.begin(pause);
+        return next.call(this);
+      });
+      const code = await scene.apply().finally(() => mocked.mock.restore());
+      assert.deepEqual([code, history.has('begin')], [1, false]);
+    },
+  ),
+  stopped('a late rollback reopens a named node that no removal command has seen', THREE, (fleet, site) =>
+    withCommand(
+      async () => 1,
+      async () => {
+        site.sweeper = 'standby';
+        await fleet.scene.plan('--drain a,b,c --nodes-per-slot 3');
+        const client = beginApply(fleet, '--emptied=false', '--drain-timeout=5');
+        await awaitMove(fleet);
+        site.startJob('job', 'b');
+        await client.end();
+        await site.wait(17);
+        assert.deepEqual([await site.run(rollback, '--yes'), fleet.scene.at('b0')], [0, 'b']);
+      },
+    ),
+  ),
   stopped('a pause between two deletions spares the other nodes', THREE, async (fleet, site) => {
     await fleet.scene.plan();
     fleet.history.onEntry = ({ is }) => is === 'deleted' && void site.begin(pause);
@@ -173,12 +206,46 @@ const OF_EACH_STOP: readonly Story[] = Object.entries(STOPS).flatMap(([name, sto
 ]);
 
 const OF_AGENT: readonly Story[] = [
-  stopped('a brief stop switch in the last slot wastes no run', ONE, async (fleet, site) => {
+  ...['0s', '1m'].map((soak) =>
+    stopped(
+      `a brief stop switch in the last slot wastes no run, with a soak of ${soak}`,
+      ONE,
+      async (fleet, site) => {
+        const plan = await approve(site, { soak });
+        await awaitMove(fleet);
+        await flickSwitch(site);
+        await site.until(ENDED);
+        assert.deepEqual([(await ask('GET', plan)).state, fleet.removed], ['applied', ['a']]);
+      },
+    ),
+  ),
+  stopped(
+    'the agent withdraws the request that version 0.9 has made for its stop switch',
+    ONE,
+    async (fleet, site) => {
+      await startAgent(fleet);
+      await awaitMove(fleet);
+      await flickSwitch(site);
+      const journal = site.store
+        .all<ConfigMap>('configmaps')
+        .find(({ metadata }) => metadata?.name === 'restow-run');
+      const { stopSwitch: _, ...data } = journal?.data ?? {};
+      await site.wait(1, () => true);
+      site.store.put({ ...journal, data: { ...data, wish: 'pause' } });
+      site.agent.restart();
+      await site.wait(2);
+      assert.deepEqual([fleet.removed, site.hasRun], [['a'], false]);
+    },
+  ),
+  stopped('one failed renewal hides no rejection', ONE, async (fleet, site) => {
+    const { renew } = Service.prototype;
+    const mocked = mock.method(Service.prototype, 'renew', renew);
+    mocked.mock.mockImplementationOnce(() => Promise.reject(new Error('the service answered 502')));
     const plan = await approve(site);
-    await awaitMove(fleet);
-    await flickSwitch(site);
+    await awaitMove(fleet).finally(() => mocked.mock.restore());
+    await ask('POST', `${plan}/reject`);
     await site.until(ENDED);
-    assert.deepEqual([(await ask('GET', plan)).state, fleet.removed], ['applied', ['a']]);
+    assert.deepEqual([site.count(/502$/), fleet.removed], [1, []]);
   }),
   ...['a pause', 'a rejection'].map((name) =>
     stopped(`a brief stop switch does not withdraw ${name}`, ONE, async (fleet, site) => {
