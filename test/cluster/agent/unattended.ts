@@ -8,6 +8,7 @@ import { freePort } from '../../../scripts/dev-server.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { issueCertificates } from '../../server/private-cas.ts';
 import type { List } from '../api.ts';
+import { failingWorkload } from '../busy/failed-starts.ts';
 import { APPS, Driver } from '../busy/scenario.ts';
 import type { Cases } from '../cases.ts';
 import { clear } from '../clear.ts';
@@ -19,6 +20,7 @@ import { node } from '../runs/scenes.ts';
 import { bringToLife, until } from '../scene.ts';
 import { FAULT, QUICK_PODS } from '../stages.ts';
 import { type Cluster, startCluster, WITHOUT_POLICIES } from '../start.ts';
+import { withWebhook } from '../webhook.ts';
 import { CHART, helm, runContainer } from './chart.ts';
 
 const SYSTEM = '/api/v1/namespaces/restow-system';
@@ -294,6 +296,50 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
   },
 };
 
+/** A workload on one node that may run only there and on one other. */
+function confined(name: string, from: string, to: string): Snapshot['workloads'][number] {
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In' as const, values: [from, to] }];
+  const nodeAffinity = {
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+  };
+  return { name, requests: { cpu: '200m' }, replicas: { [from]: 1 }, affinity: { nodeAffinity } };
+}
+
+/** Only db moves to e, so after a failed start no new pod shows that it could start there. */
+const WITHOUT_EVIDENCE: Snapshot = {
+  nodes: SCENE.nodes,
+  workloads: [
+    ...['bad', 'api', 'pay'].map((name) => confined(name, 'a', 'd')),
+    confined('web', 'b', 'd'),
+    { ...confined('db', 'b', 'e'), mode: 'recreate' },
+    confined('cart', 'c', 'd'),
+    ...['d', 'e'].map((name) => confined(name, name, name)),
+  ],
+};
+
+/** Karpenter's default budget allows one of the five nodes, and the half-drained b would keep using it. */
+async function passWaitingRestart(user: Operator): Promise<void> {
+  await user.api.post(POOLS, {
+    apiVersion: 'karpenter.sh/v1',
+    kind: 'NodePool',
+    metadata: { name: 'default' },
+    spec: {},
+  });
+  await user.joinPool();
+  const policy = ['allowRecreate=true', 'reserve=none', 'surplusFor=0s'].map(
+    (each) => `agent.config.policy.${each}`,
+  );
+  await user.install([KARPENTER, ...policy].join());
+  await withWebhook(user.cluster, [failingWorkload('bad')], async () => {
+    await user.cycle(/Running/);
+    await until('c is deleted', async () => (await user.deleting()).includes('c'), 120);
+    await user.letGo('c');
+    await user.status(/Last plan: failed[\s\S]*restarts wait/);
+  });
+  await user.assertOn('d', 'web');
+  await user.assertOn('b', 'db');
+}
+
 const NODE_POOL_KIND = {
   metadata: { name: 'nodepools.karpenter.sh' },
   spec: {
@@ -316,16 +362,23 @@ export async function testUnattended(cases: Cases): Promise<void> {
     await cluster.api.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', NODE_POOL_KIND);
     for (const [name, play] of Object.entries(CASES))
       await cases.run(`unattended: ${name}`, () => playCase(cluster, play));
+    await cases.run('unattended: its run goes on beside a half-drained node whose restart must wait', () =>
+      playCase(cluster, passWaitingRestart, WITHOUT_EVIDENCE),
+    );
   } finally {
     await cluster.stop();
   }
 }
 
-async function playCase(cluster: Cluster, play: (user: Operator) => Promise<unknown>): Promise<string[]> {
+async function playCase(
+  cluster: Cluster,
+  play: (user: Operator) => Promise<unknown>,
+  scene = SCENE,
+): Promise<string[]> {
   const user = new Operator(cluster);
   const { api } = cluster;
   try {
-    await bringToLife(cluster, SCENE, QUICK_PODS);
+    await bringToLife(cluster, scene, QUICK_PODS);
     await play(user);
     return [];
   } finally {

@@ -18,6 +18,20 @@ const WITH_DATABASE: Snapshot = {
   workloads: [web, { ...web, name: 'db', replicas: { b: 1 }, mode: 'recreate' }],
 };
 
+/** Ten workloads, so that one may fail while its batch goes on. Only api is not a neighbour of web. */
+export const CROWDED: Snapshot = {
+  ...TWO_SOURCES,
+  workloads: [
+    ...TWO_SOURCES.workloads,
+    ...Array.from({ length: 8 }, (_, i) => ({ ...web, name: `small${i}` })),
+  ],
+};
+
+export function failingWorkload(name: string): Admit {
+  const fail = failingPods();
+  return (request) => (request.object.metadata?.labels?.['app'] === name ? fail(request) : undefined);
+}
+
 /** Keeps the next new pods from starting. A bad image name counts at once, where a failed pull would take 90 seconds. */
 export function failingPods(count = Infinity, reason = 'InvalidImageName'): Admit {
   let left = count;
@@ -104,6 +118,39 @@ export const FAILED_STARTS: readonly Scenario[] = [
       await user.assertOn('a');
       await user.assertOn('b', 'api');
       assertExit(await user.run(['abort']), 0);
+    },
+  },
+  ...[['--adopt'], []].map(
+    (flags): Scenario => ({
+      name: `the node of a broken workload keeps its other pods, with moves by ${flags.length > 0 ? 'adopt' : 'scale'}`,
+      isSlow: flags.length > 0,
+      snapshot: CROWDED,
+      async play(user) {
+        await user.plan('--nodes-per-slot', '2');
+        await withWebhook(user.cluster, [failingWorkload('web')], async () =>
+          assertExit(await user.apply(flags), 1, /Leaving default.web[\s\S]*Incomplete: 1 move\n/),
+        );
+        for (const { name } of CROWDED.workloads) await user.assertOn(name === 'api' ? 'x' : 'a', name);
+      },
+    }),
+  ),
+  {
+    name: 'a run goes on without a target that is cordoned while its copies start',
+    snapshot: {
+      nodes: [...TWO_SOURCES.nodes, node('y', '1')],
+      workloads: [
+        ...TWO_SOURCES.workloads,
+        { ...web, name: 'large', requests: { cpu: '6' }, replicas: { x: 1, y: 1 } },
+      ],
+    },
+    async play(user) {
+      const [{ to }] = (await user.plan()).slots[0].moves;
+      const cordon = {
+        when: (write: string) => write.endsWith('/status'),
+        act: () => user.api.patch(`/api/v1/nodes/${to}`, { spec: { unschedulable: true } }),
+      };
+      assertExit(await user.apply([], cordon), 0, /Undid the moves in progress[\s\S]*Done: 2 moves/);
+      for (const name of ['web', 'api']) await user.assertOn(to === 'x' ? 'y' : 'x', name);
     },
   },
   ...withMethods('adopt', 'evict', ['--adopt']),
