@@ -58,6 +58,7 @@ const SETUPS = {
   ],
   ambient: ambient({}),
   ambientPair: ['a', 'b'].flatMap((__replica__) => ambient({ __replica__ })),
+  waypointBesideIdleTcp: [http('web', 'api', 1e6, WAYPOINT), tcp('cron', 'api', 0, INBOUND)],
   waypointOnly: [http('web', 'api', 1e6, WAYPOINT)],
   noSizes: [
     requests('web', 'api', 500),

@@ -28,6 +28,7 @@ const TRUTHS: [Setup, Truth, warning?: RegExp][] = [
   ['ambient', LEGS],
   ['ambientPair', LEGS],
   ['waypointOnly', ONE],
+  ['waypointBesideIdleTcp', { ...ONE, 'cron api': 0 }],
   [
     'noSizes',
     { 'api web': 10, 'web api': null, 'web cart': null, 'web mail': null },
