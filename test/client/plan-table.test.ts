@@ -47,7 +47,7 @@ Warnings:
   default/B -> default/D has a latency limit, but these latencies are unknown, so no move may depend on them: n1 -> n2, n1 -> n3, n1 -> n4 and 7 more.
   The price of node n4 is unknown: emptying it saves nothing, and no replica moves to it while it is empty.
   The strategy ilp starts from the heuristic or a short run of auto. The integer program proved that start optimal.
-  A rollout of default/B can break 1 latency limit. holdLocations (--hold-locations) prevents this with node affinities. It needs location labels and spare capacity, and may lower the saving.
+  A rollout of default/B can break 1 latency limit. Use holdLocations (--hold-locations) to prevent this with node affinities. It needs location labels and spare capacity, and may lower the saving.
 `);
 });
 
