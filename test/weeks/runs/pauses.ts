@@ -168,6 +168,28 @@ const OF_COMMANDS: readonly Story[] = [
         ),
     ),
   ),
+  ...(['none', 'elected'] as const).map((sweeper) =>
+    stopped(
+      `after a crash during a removal command, a rollback opens only the other nodes (sweeper: ${sweeper})`,
+      THREE,
+      (fleet, site) => {
+        site.sweeper = sweeper;
+        const seen: string[] = [];
+        return withCommand(
+          (node) => new Promise(() => seen.push(node)),
+          async () => {
+            await fleet.scene.plan('--drain a,b,c');
+            const client = beginApply(fleet, '--emptied=true');
+            await site.wait(20, () => seen.length > 0);
+            await client.kill();
+            await site.wait(5);
+            await site.run(rollback, '--yes');
+            assert.deepEqual([seen, site.inUse, site.cordoned], [['a'], 'bcxy', 'a']);
+          },
+        );
+      },
+    ),
+  ),
 ];
 
 const OF_EACH_STOP: readonly Story[] = Object.entries(STOPS).flatMap(([name, stop]) => [
