@@ -83,11 +83,12 @@ async function summedCountersWarning(store: Store, window: string): Promise<stri
 
 /** The cause and remedy of each error that Restow cannot correct. @param window a duration in PromQL */
 export async function trafficWarnings(store: Store, window: string): Promise<string[]> {
-  const warnings = await Promise.all([
-    sharedStoreWarning(store).then((warning) => warning ?? sharedMeshWarning(store)),
+  const [ofStore, ofMesh, ofCounters] = await Promise.all([
+    sharedStoreWarning(store),
+    sharedMeshWarning(store),
     summedCountersWarning(store, window),
   ]);
-  return warnings.filter((warning) => warning !== undefined);
+  return [ofStore ?? ofMesh, ofCounters].filter((warning) => warning !== undefined);
 }
 
 /** The cheapest queries that count each byte of this store once. */
