@@ -190,6 +190,23 @@ const OF_COMMANDS: readonly Story[] = [
       },
     ),
   ),
+  stopped(
+    'resume keeps a node that a person has uncordoned after its removal command',
+    THREE,
+    (fleet, site) => {
+      const codes = [0, 1];
+      return withCommand(
+        async () => codes.shift() ?? 0,
+        async () => {
+          await fleet.scene.plan();
+          assert.equal(await fleet.scene.apply('--emptied=true'), 1);
+          site.edit('a', { spec: { unschedulable: false } });
+          assert.deepEqual([await site.run(resume, '--emptied=true'), site.cordoned], [1, 'bc']);
+          fleet.scene.assertSaid(/a stays: it was uncordoned/);
+        },
+      );
+    },
+  ),
 ];
 
 const OF_EACH_STOP: readonly Story[] = Object.entries(STOPS).flatMap(([name, stop]) => [
@@ -278,6 +295,23 @@ const OF_AGENT: readonly Story[] = [
       await site.wait(2);
       assert.deepEqual([fleet.removed, site.hasRun], [[], name === 'a pause']);
     }),
+  ),
+  ...Object.entries({ applied: resume, failed: rollback }).map(([state, command]) =>
+    stopped(
+      `a plan whose workload is scaled during a late pause can end as ${state}`,
+      ONE,
+      async (fleet, site) => {
+        const plan = await approve(site);
+        await awaitMove(fleet);
+        await site.run(pause);
+        await site.wait(2);
+        Object.assign(site.cluster.apps.get('a0') ?? assert.fail(), { replicas: 4 });
+        await site.wait(2);
+        await site.run(command);
+        await site.until(ENDED);
+        assert.equal((await ask('GET', plan)).state, state);
+      },
+    ),
   ),
   stopped('a window may close in the last slot', ONE, async (fleet, site) => {
     site.cluster.startMsOf = () => 5 * MINUTE;
