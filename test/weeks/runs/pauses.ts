@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConfigMap } from 'kubernetes-types/core/v1';
 import { Service } from '../../../client/agent/service.ts';
 import { ApiError } from '../../../client/cluster/api-error.ts';
+import { abort } from '../../../client/commands/abort.ts';
 import { commit } from '../../../client/commands/commit.ts';
 import { drain } from '../../../client/commands/drain.ts';
 import { pause } from '../../../client/commands/pause.ts';
@@ -313,6 +314,19 @@ const OF_AGENT: readonly Story[] = [
       },
     ),
   ),
+  stopped('an aborted plan fails, even if others have drained its nodes', THREE, async (fleet, site) => {
+    const plan = await approve(site);
+    await awaitMove(fleet);
+    await site.run(pause);
+    await site.wait(2);
+    for (const name of Object.keys(THREE))
+      Object.assign(site.cluster.apps.get(name) ?? assert.fail(), { replicas: 0 });
+    await site.wait(2);
+    for (const name of 'abc') await site.store.kube.delete(`/api/v1/nodes/${name}`);
+    await site.run(abort);
+    await site.until(ENDED);
+    assert.equal((await ask('GET', plan)).state, 'failed');
+  }),
   stopped('a window may close in the last slot', ONE, async (fleet, site) => {
     site.cluster.startMsOf = () => 5 * MINUTE;
     const end = new Date(Date.now() + 4 * MINUTE).toISOString().slice(11, 16);
