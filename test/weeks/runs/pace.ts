@@ -95,7 +95,9 @@ function* keepsNeighbours(history: History, { by, goal, apps }: Drawn): Iterable
     for (const { app, isSteered } of own.failedStarts) {
       const [node = '', , more] = apps[app] ?? [];
       const stays = isSteered && !more?.kind && !history.all('ready').some((each) => each.app === app);
-      if (stays && empties.includes(node) && sources.includes(node))
+      // Kubernetes itself takes all pods off a node that has died.
+      const hasDied = own.all('died').some((each) => each.node === node);
+      if (stays && !hasDied && empties.includes(node) && sources.includes(node))
         yield ['a batch takes the neighbours from a workload that has failed'];
     }
   }
