@@ -8,9 +8,11 @@ const { values } = readFlags(process.argv.slice(2), {
   // Each as PART:NODES:SEED.
   cases: {
     type: 'string',
-    default: ['50:9101', '50:9102', '50:9103', '500:9104']
-      .map((each) => `apply:${each},agent:${each}`)
-      .join(),
+    default: [
+      ...[72311, 72312, 72313].map((seed) => `apply:50:${seed},agent:50:${seed}`),
+      ...[72301, 72304].map((seed) => `apply:500:${seed}`),
+      ...[9104, 55117, 72302, 72303, 72305, 72306, 72307].map((seed) => `agent:500:${seed}`),
+    ].join(),
   },
   verbose: { type: 'boolean' },
 });
