@@ -305,9 +305,8 @@ const OF_AGENT: readonly Story[] = [
         const plan = await approve(site);
         await awaitMove(fleet);
         await site.run(pause);
-        await site.wait(2);
+        await site.until(/^Paused/);
         Object.assign(site.cluster.apps.get('a0') ?? assert.fail(), { replicas: 4 });
-        await site.wait(2);
         await site.run(command);
         await site.until(ENDED);
         assert.equal((await ask('GET', plan)).state, state);
