@@ -9,6 +9,7 @@ import { lockFolder } from '../../server/database.ts';
 import { openStorage } from '../../server/storage.ts';
 import { harness } from '../client/cli/harness.ts';
 import { DATA_FOLDERS, expectReleasedAnswers, unpack } from '../released/data-folders.ts';
+import { releasesFrom } from '../released/releases.ts';
 import { createDatabase, PASSWORD } from './instance.ts';
 
 const { restow } = harness();
@@ -28,24 +29,20 @@ test.each(DATA_FOLDERS)('the data folder of %s, once copied, gives the same resp
   await expectReleasedAnswers(folder, { data: '', database });
 });
 
-test.each([
-  ['90777d15', 'postgres-data-5'],
-  ['f82c0e83', 'postgres-data-6'],
-  ['92f5bc2e', 'postgres-data-7'],
-  ['31aedf03', 'postgres-data-8'],
-  ['31323e74', 'postgres-data-9'],
-  ['cea6a80c', 'postgres-data-10'],
-  ['f38d2718', 'postgres-data-11'],
-])('the PostgreSQL database of %s, with its queue, gives the same responses', async (_, folder) => {
-  // The output of `pg_dump --inserts` after the server was killed. Never regenerate it.
-  const dump = gunzipSync(readFileSync(`test/released/${folder}/dump.sql.gz`)).toString();
-  const database = await createDatabase();
-  const client = new pg.Client(database);
-  await client.connect();
-  // Lines that begin with a backslash are commands for psql.
-  await client.query(dump.replace(/^\\.*/gm, '')).finally(() => client.end());
-  await expectReleasedAnswers(folder, { data: '', database });
-});
+test.each(releasesFrom('0.3'))(
+  'the PostgreSQL database of $commit, with its queue, gives the same responses',
+  async ({ number }) => {
+    const folder = `postgres-data-${number}`;
+    // The output of `pg_dump --inserts` after the server was killed. Never regenerate it.
+    const dump = gunzipSync(readFileSync(`test/released/${folder}/dump.sql.gz`)).toString();
+    const database = await createDatabase();
+    const client = new pg.Client(database);
+    await client.connect();
+    // Lines that begin with a backslash are commands for psql.
+    await client.query(dump.replace(/^\\.*/gm, '')).finally(() => client.end());
+    await expectReleasedAnswers(folder, { data: '', database });
+  },
+);
 
 test('a copy keeps the default retention, and needs a stopped server and an empty database', async () => {
   const [data, database] = [unpack('serve-data'), await createDatabase()];

@@ -14,17 +14,17 @@ import { reportOf, reportText } from '../../client/execute/status/report.ts';
 import { metricsText } from '../../src/network/metrics-text.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
 import { MemoryKube } from '../client/memory-kube.ts';
-// What the agents of 8dbd2fcd, cc1f0621, 90777d15, f82c0e83, 92f5bc2e, 31aedf03, 31323e74, cea6a80c and f38d2718 had stored as a run began, and their charts' values. Never regenerate these files.
+// What each release's agent stored during a run, and its chart's values. Never regenerate these files.
 import released from './agent-state.json' with { type: 'json' };
 import evicting from './agent-state-4.json' with { type: 'json' };
-import handingOver from './agent-state-5.json' with { type: 'json' };
-import marking from './agent-state-6.json' with { type: 'json' };
-import ruled from './agent-state-7.json' with { type: 'json' };
-import of06 from './agent-state-8.json' with { type: 'json' };
-import of07 from './agent-state-9.json' with { type: 'json' };
-import of08 from './agent-state-10.json' with { type: 'json' };
-import of09 from './agent-state-11.json' with { type: 'json' };
 import evacuating from './agent-state-11-evacuation.json' with { type: 'json' };
+import paused from './agent-state-12-paused.json' with { type: 'json' };
+import removing from './journal-12-removal.json' with { type: 'json' };
+import { releasesFrom } from './releases.ts';
+
+const AUTOMATIC_RUNS = releasesFrom('0.3').map(({ number }): typeof evicting =>
+  JSON.parse(readFileSync(join(import.meta.dirname, `agent-state-${number}.json`), 'utf8')),
+);
 
 const cluster = ({ configMaps }: { configMaps: object } = released) =>
   new MemoryKube(
@@ -61,7 +61,7 @@ test('a released status and its back-offs are read', async () => {
   expect(status && statusText(status, status.at)).toMatch(/automatic/);
 });
 
-test.each([handingOver, marking, ruled, of06, of07, of08, of09])(
+test.each(AUTOMATIC_RUNS)(
   'released automatic run %# opens with the nodes that it is to hand over',
   async (state) => {
     const kube = cluster(state);
@@ -84,7 +84,19 @@ test('a released evacuation opens with the nodes that it must drain', async () =
   expect((await Journal.read(kube))?.runSpec).toMatchObject({ approval: { required: ['a'] } });
 });
 
-const STATES = [released, evicting, handingOver, marking, ruled, of06, of07, of08, of09];
+test('a released run that is paused after its last slot keeps its emptied nodes in the ledger', async () => {
+  const ledger = new Ledger(cluster(paused));
+  await ledger.reopen();
+  expect(await ledger.order()).toMatchObject({ emptied: ['a'] });
+});
+
+test('a released journal keeps the nodes that its removal command has reached', async () => {
+  const kube = cluster(removing);
+  await (await Journal.read(kube))?.write({ stage: 'leave' });
+  expect((await Journal.read(kube))?.progress).toMatchObject({ stage: 'leave', shuttingDown: ['a'] });
+});
+
+const STATES = [released, evicting, ...AUTOMATIC_RUNS];
 
 test.each(STATES)('released ledger %# keeps its order, cooldowns and bills', async (state) => {
   const ledger = new Ledger(cluster(state));

@@ -12,6 +12,7 @@ import {
 import hand from '../../examples/hand/snapshot.json' with { type: 'json' };
 import { readPlan } from '../../src/model/plan/read.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
+import { releasesFrom } from './releases.ts';
 
 test('a program that uses every export of the released library works', async () => {
   const dump = list(node('a'), node('b'), deployment('web', ['a']));
@@ -67,16 +68,11 @@ test('the options of version 0.4 work in the library, and a plan that it saved i
   expect((await plan(hand, { rebalance: true })).objective.faults).toBeDefined();
 });
 
-test.each([
-  ['0.5', 'plan-7', 'examples/shop/snapshot.json'],
-  ['0.6', 'plan-8', 'examples/shop/snapshot.json'],
-  ['0.7', 'plan-9', 'test/released/snapshot-9.json'],
-  ['0.8', 'plan-10', 'test/released/snapshot-9.json'],
-  ['0.9', 'plan-11', 'test/released/snapshot-9.json'],
-])(
-  'a plan that version %s saved opens with its rules, and is checked and continued',
-  async (_, name, input) => {
-    const [saved, shop] = [`test/released/${name}.json`, input].map((file) =>
+test.each(releasesFrom('0.5'))(
+  'a plan that $commit saved opens with its rules, and is checked and continued',
+  async ({ number }) => {
+    const input = number < 9 ? 'examples/shop/snapshot.json' : 'test/released/snapshot-9.json';
+    const [saved, shop] = [`test/released/plan-${number}.json`, input].map((file) =>
       JSON.parse(readFileSync(file, 'utf8')),
     );
     expect(readPlan(saved)).toEqual(saved);

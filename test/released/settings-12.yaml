@@ -1,0 +1,4 @@
+network: latencies.md
+usage:
+  source: prometheus
+  selector: cluster="east"
