@@ -10,7 +10,7 @@ export const EXCEPTIONS = {
   evictsRest: [RUNS, '`--evict-rest` evicts what cannot move'],
   evictionRound: [RUNS, 'The evictions that it sends together count as one slot'],
   waivesLimits: [MAINTENANCE, 'it waives these limits if they block the move'],
-  failedSuccessor: [RUNS, 'if its successor fails'],
+  failedSuccessor: [RUNS, 'if its replacement fails'],
   unseenWork: [RUNS, 'That needs the permission to list Events'],
   longWork: [RUNS, 'It gets up to an hour'],
   budgetBlocks: [RUNS, 'no disruption budget refuses its eviction'],
