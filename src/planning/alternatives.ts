@@ -12,6 +12,7 @@ import type { Amounts } from '../kubernetes/input/amounts.ts';
 import type { SpecialKind } from '../kubernetes/machines/machine-type.ts';
 import { spotSaid } from '../kubernetes/pins/annotations.ts';
 import type { ClusterSnapshot, Given } from '../kubernetes/to-snapshot.ts';
+import { SPOT_SERIES } from '../kubernetes/warnings.ts';
 import { type Alternatives, OFFER_KINDS, type Offer, type OfferKind } from '../model/cluster-facts.ts';
 import { formatDecimal } from '../model/decimal.ts';
 import { LIMITS } from '../model/limits.ts';
@@ -100,7 +101,7 @@ function offersOf(
     const request = { ...special, spot: kind !== 'standard', arm: kind === 'arm' };
     // The wider requests repeat the first one's exclusions with other counts.
     const note = (message: string, code = 'catalog', subject?: string): unknown =>
-      (kind === 'standard' || KIND_OF_NOTE.has(code)) &&
+      (kind === 'standard' || KIND_OF_NOTE.has(code) || code === SPOT_SERIES) &&
       notes.set(message, { code, ...(subject && { subject }), message });
     return [kind, buildCatalog(rows, source, note, request).offers] as const;
   });

@@ -1,6 +1,7 @@
 /** The further steps of a report: what each allows, needs and risks. */
 
 import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
+import { SPOT_SERIES } from '../../kubernetes/warnings.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { openedIn } from '../../model/options/openable.ts';
 import { restartGroups, restartsFor } from '../../model/options/restarts.ts';
@@ -106,7 +107,8 @@ export const STEPS: readonly StepRule[] = [
       return opened.some(({ node }) => find(node));
     },
     lacks(request) {
-      const lacking = lacksOffers(request, 'arm', 'Arm types');
+      const keepsSeries = request.snapshot.alternatives?.offerNotes?.some(({ code }) => code === SPOT_SERIES);
+      const lacking = lacksOffers(request, 'arm', keepsSeries ? 'spot prices of Arm types' : 'Arm types');
       const hasArm = permittedOffers(request.snapshot, { catalog: true }).some(
         ({ pool }) => pool.labels?.['kubernetes.io/arch'] === 'arm64',
       );
