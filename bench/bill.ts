@@ -1,6 +1,6 @@
 /**
  * Plans with and without knowledge of commitments and traffic: `npm run bench -- bill [SIZES] [SEEDS] [CASES]`, as in
- * `8,30 201 spend,mixed`. Finished runs are kept in the temporary folder, by solver version.
+ * `8,30 201 spend,mixed`. Finished runs are kept in the temporary folder until the code changes.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,11 +10,11 @@ import { inForce, targetNodes } from '../src/model/options/in-force.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
 import type { Node, Snapshot } from '../src/model/snapshot.ts';
-import { SOLVER_VERSION } from '../src/solver/version.ts';
 import { type Random, random } from '../src/workloads/random.ts';
 import { TYPE } from '../test/generate/bill.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes, ZONES } from '../test/generate/fleet.ts';
 import { invoice } from '../test/solver/invoice.ts';
+import { ownDigest } from './code-digest.ts';
 import { measure, median, printRow } from './fleets/measure.ts';
 
 /** Given the snapshot and the price of the nodes that a plan by list prices keeps. */
@@ -171,7 +171,7 @@ const [sizes, seeds] = [process.argv[2] ?? '8,16,30,60,120,400', process.argv[3]
   list.split(',').map(Number),
 );
 const names = process.argv[4]?.split(',') ?? Object.keys(CASES);
-const file = join(tmpdir(), `restow-bench-bill-${SOLVER_VERSION}.json`);
+const file = join(tmpdir(), `restow-bench-bill-${ownDigest()}.json`);
 const finished: Record<string, Row[]> = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 const rows: Row[] = [];
 for (const seed of seeds)

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { readFlags } from '../client/terminal/flags.ts';
 import { install } from '../test/cluster/runs/run.ts';
 import { startCluster } from '../test/cluster/start.ts';
+import { ownDigest } from './code-digest.ts';
 import { modelTableOf, panelsOf, type Row, tableOf } from './executed/report.ts';
 import { execute } from './executed/run.ts';
 import { PROFILE } from './executed/scheduler.ts';
@@ -20,7 +21,7 @@ import { seriesOf } from './paper/series.ts';
  *
  *   node bench/executed.ts [--seeds 10] [--series NAME | --commit HASH] [--groups 32x10:2,32x10:5] [--schemes RC,RU] [--runs FILE] [--write] [--json]
  *
- * --groups: sizes and numbers of locations. --runs: what has been measured is added there, line by line, and not measured again.
+ * --groups: sizes and numbers of locations. --runs: what has been measured is added there, line by line, and the same code does not measure it again.
  * --write: the table into bench/paper/results.md, and the plots into bench/results/paper.
  */
 const { values } = readFlags(process.argv.slice(2), {
@@ -56,6 +57,7 @@ const jobs = Array.from({ length: Number(values.seeds) }, (_, i) => i).flatMap((
       })),
   ),
 );
+const code = ownDigest();
 const rows: Row[] = values.runs && existsSync(values.runs) ? linesOf(values.runs) : [];
 const open = jobs.filter((job) => !rows.some((row) => keyOf(row) === keyOf(job)));
 if (open.length > 0) {
@@ -73,7 +75,7 @@ if (open.length > 0) {
       };
       rows.push(row);
       console.error(JSON.stringify(row));
-      if (values.runs) appendFileSync(values.runs, `${JSON.stringify(row)}\n`);
+      if (values.runs) appendFileSync(values.runs, `${JSON.stringify({ ...row, code })}\n`);
     }
   } finally {
     await cluster.stop();
@@ -104,7 +106,8 @@ function linesOf(file: string): Row[] {
   return readFileSync(file, 'utf8')
     .split('\n')
     .filter(Boolean)
-    .map((line) => JSON.parse(line) as Row);
+    .map((line) => JSON.parse(line) as Row & { code?: string })
+    .filter((row) => row.code === code);
 }
 
 function keyOf({

@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- growth BASELINE [--parts ratios,ties,sizes,worker] [--seed N] [--results FOLDER]`: time and memory
- * with many calls or nodes, beside the checkout BASELINE. A run that is started again skips what it has measured.
+ * `npm run bench -- growth [BASELINE] [--parts ratios,ties,sizes,worker] [--seed N] [--results FOLDER]`: time and memory
+ * with many calls or nodes, optionally beside the checkout BASELINE. Finished runs are kept until the code changes.
  */
 import assert from 'node:assert/strict';
 import { homedir } from 'node:os';
@@ -24,12 +24,12 @@ const { values, positionals } = parseArgs({
     results: { type: 'string', default: join(homedir(), '.cache/restow/growth') },
   },
 });
-assert.equal(positionals.length, 1, 'Name the folder of the baseline checkout.');
+assert.ok(positionals.length <= 1, 'Name at most one baseline checkout.');
 const seed = Number(values.seed);
-const both = [join(import.meta.dirname, '..'), positionals[0]].map(
+const checkouts = [join(import.meta.dirname, '..'), ...positionals].map(
   (root) => new Checkout(root, join(values.results, values.seed)),
 );
-const [current] = both;
+const [current] = checkouts;
 
 const evacuation = (snapshot: Snapshot): object => ({
   snapshot,
@@ -39,7 +39,8 @@ const plain = (nodes: number): Snapshot => fleetSnapshot(grownFleet(nodes, seed)
 const teams = (nodes: number, own = seed): Snapshot => withTeams(grownFleet(nodes, own), own);
 /** A figure, and in brackets that of the baseline. */
 const beside = ([ours, theirs]: number[], digits = 0): string =>
-  `${ours.toFixed(digits)} (${theirs.toFixed(digits)})`;
+  ours.toFixed(digits) + (theirs === undefined ? '' : ` (${theirs.toFixed(digits)})`);
+const ratio = ([ours, theirs]: number[]): string => (theirs === undefined ? '' : (ours / theirs).toFixed(2));
 
 function printHead(...cells: string[]): void {
   printRow(...cells);
@@ -50,12 +51,12 @@ function ratios(): void {
   printHead('300 nodes', 'CPU s', 'Ratio', 'Bill', 'Gap, %', 'Communication');
   const compare = (title: string, runs: Planned[][]): void => {
     const means = (key: Exclude<keyof Planned, 'stoppedBy'>): number[] =>
-      [0, 1].map((side) => sum(runs.map((pair) => pair[side][key])) / runs.length);
+      checkouts.map((_, side) => sum(runs.map((pair) => pair[side][key])) / runs.length);
     const cpu = means('cpu');
     printRow(
       title,
       beside(cpu, 1),
-      cpu[0] / cpu[1],
+      ratio(cpu),
       beside(means('bill'), 2),
       beside(means('gapPercent'), 1),
       beside(means('communication'), 3),
@@ -63,23 +64,23 @@ function ratios(): void {
   };
   const hub = (): Snapshot => withHub(grownFleet(300, seed), seed, 'same-zone');
   const ofTeams = (...flags: string[]): Planned[][] =>
-    [0, 1].map((i) => both.map((each) => each.plan(`teams ${i}`, () => teams(300, seed + i), ...flags)));
-  compare('Hub', [both.map((each) => each.plan('hub', hub))]);
+    [0, 1].map((i) => checkouts.map((each) => each.plan(`teams ${i}`, () => teams(300, seed + i), ...flags)));
+  compare('Hub', [checkouts.map((each) => each.plan('hub', hub))]);
   compare('Teams', ofTeams());
   compare('Teams, `--gap 2%`', ofTeams('--gap', '2%'));
   const { seconds } = current.plan('hub', hub, '--time-limit', '5s');
   console.log(`\nWith --time-limit 5s, the hub ends after ${seconds.toFixed(1)} s.`);
-  const cpu = both.map((each) => each.version().cpu);
-  console.log(`--version takes ${beside(cpu, 2)} CPU s, a ratio of ${(cpu[0] / cpu[1]).toFixed(2)}.`);
+  const cpu = checkouts.map((each) => each.version().cpu);
+  console.log(`--version takes ${beside(cpu, 2)} CPU s.`);
 }
 
 function ties(): void {
   printHead('Nodes', 'Most drained pods on one node');
   for (const nodes of [700, 800]) {
-    const runs = both.map((each) => each.plan(`evacuate ${nodes}`, () => evacuation(plain(nodes))));
+    const runs = checkouts.map((each) => each.plan(`evacuate ${nodes}`, () => evacuation(plain(nodes))));
     printRow(nodes, beside(runs.map(({ mostArrivals }) => mostArrivals)));
   }
-  const runs = both.map((each) => each.plan('teams at 800', () => teams(800)));
+  const runs = checkouts.map((each) => each.plan('teams at 800', () => teams(800)));
   const [left, cpu] = [
     beside(
       runs.map((run) => run.communication),
@@ -124,7 +125,7 @@ function sizes(): void {
       );
       printRow(name, nodes, cpu.toFixed(1), mib, moves, mostArrivals, stoppedBy);
     }
-  const runs = both.map((each) => each.report('dump', () => dump(5000), '--evacuate', 'node-7'));
+  const runs = checkouts.map((each) => each.report('dump', () => dump(5000), '--evacuate', 'node-7'));
   const [cpu, mib] = [
     beside(
       runs.map((run) => run.cpu),

@@ -2,14 +2,14 @@
  * `npm run bench -- mixed features|migrations SEEDS… [--work UNITS] [--checkout FOLDER] [--runs FOLDER]`: plans for regions
  * with zones, against rivals that the checker judges under the same request. Seeds are numbers, or ranges such as 1..60.
  */
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import * as library from '../client/library.ts';
 import type { Plan, PlanClaim } from '../src/model/plan.ts';
-import { SOLVER_VERSION } from '../src/solver/version.ts';
 import { migration } from '../test/generate/migration.ts';
 import { mixedFeatures } from '../test/generate/mixed-features.ts';
 import { type Request, range } from '../test/generate/zoned-regions.ts';
+import { codeDigest } from './code-digest.ts';
 import { firstFits } from './mixed/first-fit.ts';
 import { LESSER } from './mixed/lesser-requests.ts';
 import { storedResult } from './stored-result.ts';
@@ -23,13 +23,14 @@ const { values, positionals } = parseArgs({
   options: {
     work: { type: 'string' },
     checkout: { type: 'string' },
-    runs: { type: 'string', default: join('.tmp/mixed', SOLVER_VERSION) },
+    runs: { type: 'string', default: '.tmp/mixed' },
   },
 });
 const [family = 'features', ...ranges] = positionals;
 const measured: typeof library = values.checkout
   ? await import(resolve(values.checkout, 'client/library.ts'))
   : library;
+const checkoutDigest = values.checkout && codeDigest(values.checkout);
 
 function requestOf(seed: number): Request & { features: string[] } {
   if (family !== 'migrations') return mixedFeatures(seed);
@@ -64,10 +65,8 @@ async function measure(
 ): Promise<Record<'gap' | 'relativeGap' | 'loss' | 'saved' | 'seconds', number>> {
   const request = requestOf(seed);
   const { snapshot, options } = request;
-  const { plan, seconds } = await storedResult(
-    values.runs,
-    [family, seed, values.checkout, values.work],
-    () => timedPlan(request),
+  const { plan, seconds } = await storedResult(values.runs, [family, seed, checkoutDigest, values.work], () =>
+    timedPlan(request),
   );
   const [level] = plan.objective.levels;
   const pointsAbove = (other: string): number =>

@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- phases [SEED] [SNAPSHOT…]`: turns off each entry of the default strategy in turn, on every family of
- * generated instances and on the given files. Finished runs are kept in .tmp/phases, per solver version.
+ * generated instances and on the given files. Finished runs are kept in .tmp/phases until the code changes.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -14,13 +14,13 @@ import { scoreOf } from '../src/solver/objective.ts';
 import { runStrategy } from '../src/solver/run-strategy.ts';
 import { prepare } from '../src/solver/solve.ts';
 import { sum } from '../src/solver/sum.ts';
-import { SOLVER_VERSION } from '../src/solver/version.ts';
 import { allFeatures, type Request } from '../test/generate/all-features.ts';
 import { drawShape, SHAPES } from '../test/generate/shapes.ts';
+import { ownDigest } from './code-digest.ts';
 import { ASKED, paperInstance, SMALL } from './exact/instance.ts';
 import { instanceOf, printRow } from './fleets/measure.ts';
 
-const KEPT = join(import.meta.dirname, '../.tmp/phases', SOLVER_VERSION);
+const KEPT = join(import.meta.dirname, '../.tmp/phases', ownDigest());
 const RESERVE = { reserve: { rollouts: true, nodeLoss: true } };
 /** In percent or points. A smaller change counts as none. */
 const NOTICEABLE = 0.05;

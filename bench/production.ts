@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- production [NAME…]`: `restow plan` with default options on clusters from production traces, beside a
- * greedy drain. bench/results/production.md has the method. Finished runs are kept in .tmp/production, per solver version.
+ * greedy drain. bench/results/production.md has the method. Finished runs are kept in .tmp/production until the code changes.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { answerCheck } from '../src/model/check/answer.ts';
 import type { Plan } from '../src/model/plan.ts';
 import type { Snapshot } from '../src/model/snapshot.ts';
-import { SOLVER_VERSION } from '../src/solver/version.ts';
+import { ownDigest } from './code-digest.ts';
 import { median, printRow } from './fleets/measure.ts';
 import { dumpOf } from './production/dump.ts';
 import { MissingData } from './production/files.ts';
@@ -16,7 +16,7 @@ import { greedyDrain } from './production/greedy.ts';
 import { traceOf } from './production/inputs.ts';
 import { snapshotOf } from './production/trace.ts';
 
-const KEPT = join(import.meta.dirname, '../.tmp/production', SOLVER_VERSION);
+const KEPT = join(import.meta.dirname, '../.tmp/production', ownDigest());
 const COMMAND = join(import.meta.dirname, '../bin/restow.js');
 const INPUTS = [
   'bytedance',

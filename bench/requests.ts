@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- requests`: the requests that are lost while pods move between real nodes. bench/results/requests.md
- * has the method. Finished rounds are kept in .tmp/requests; delete that folder to start again.
+ * has the method. Finished rounds are kept in .tmp/requests until the code changes.
  */
 
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { textTable } from '../client/terminal/text-table.ts';
 import { RealCluster, ROOT } from '../test/nodes/cluster.ts';
 import { CONNECTIONS, type Tally, withRequests } from '../test/nodes/requests.ts';
 import { clear, deploy, otherNode, planDrain, settle, type Workload } from '../test/nodes/workloads.ts';
+import { ownDigest } from './code-digest.ts';
 
 const SINGLES = Array.from({ length: 10 }, (_, i) => ({ name: `single-${i}`, startSeconds: i > 0 ? 0 : 10 }));
 /** The workloads of each row of the result. */
@@ -27,7 +28,7 @@ const ROWS: Readonly<Record<string, readonly Workload[]>> = {
 const ROUNDS_OF_SINGLES = 3;
 const ROUNDS = ['adopt', 'scale', 'adopt', 'scale', 'drain', 'restart', 'adopt'] as const;
 type Method = (typeof ROUNDS)[number];
-const FOLDER = join(ROOT, '.tmp/requests');
+const FOLDER = join(ROOT, '.tmp/requests', ownDigest());
 
 interface Round {
   readonly method: Method;

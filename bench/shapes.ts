@@ -1,15 +1,15 @@
 /**
  * `npm run bench -- shapes [quality|phases|peers|plot] [--shapes tied,traffic] [--nodes 12,30] [--seeds 1] [--first-seed N]`:
  * the default strategy on clusters with latency limits, traffic, pools, large pods and stranded capacity.
- * bench/README.md has the method. Finished runs are kept in .tmp/shapes, per solver version.
+ * bench/README.md has the method. Finished runs are kept in .tmp/shapes until the code changes.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defaultAlpha } from '../src/model/options.ts';
-import { SOLVER_VERSION } from '../src/solver/version.ts';
 import { drawShape, SHAPES, type Shape, type ShapedCluster } from '../test/generate/shapes.ts';
+import { ownDigest } from './code-digest.ts';
 import { measuredCommit, seedsOf } from './exact/seeds.ts';
 import { measure, median, printRow } from './fleets/measure.ts';
 import { python } from './others/venv.ts';
@@ -26,7 +26,7 @@ const { values, positionals } = parseArgs({
   },
 });
 const first = Number(values['first-seed'] ?? seedsOf(measuredCommit(), 'shapes', 1)[0]);
-const KEPT = join(import.meta.dirname, '../.tmp/shapes', SOLVER_VERSION);
+const KEPT = join(import.meta.dirname, '../.tmp/shapes', ownDigest());
 const TIME_FACTOR = 10;
 
 interface Instance {

@@ -1,10 +1,11 @@
-/** Measures the command of one checkout, and keeps each finished run on disk under the checkout's commit. */
+/** Measures the command of one checkout, and keeps each finished run on disk until its code or the benchmark's changes. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Plan } from '../../src/model/plan.ts';
 import { once } from '../../src/model/values/memoized.ts';
+import { codeDigest, ownDigest } from '../code-digest.ts';
 
 export interface Usage {
   cpu: number;
@@ -30,10 +31,9 @@ export class Checkout {
   readonly #warmUp = once(() => this.#node(this.#bin, '--help'));
 
   constructor(root: string, results: string) {
-    const commit = execFileSync('git', ['-C', root, 'rev-parse', '--short', 'HEAD'], { encoding: 'utf8' });
     this.#root = resolve(root);
     this.#bin = join(this.#root, 'bin/restow.js');
-    this.#results = join(results, commit.trim());
+    this.#results = join(results, ownDigest(), codeDigest(root));
     mkdirSync(this.#results, { recursive: true });
   }
 

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { KEPT, python } from './venv.ts';
 
@@ -45,9 +45,16 @@ export class Answers {
   }
 }
 
+/** The Python models and the solvers' versions. Restow's own code affects an answer only through the program. */
+const MODELS = readdirSync(import.meta.dirname)
+  .filter((file) => /\.(py|txt)$/.test(file))
+  .sort()
+  .map((file) => readFileSync(join(import.meta.dirname, file), 'utf8'))
+  .join('');
+
 /** The cache key: the model, the program and the time limit. */
 function keyOf(script: string, program: unknown, seconds: number): string {
-  const digest = createHash('sha256').update(JSON.stringify(program)).digest('hex');
+  const digest = createHash('sha256').update(MODELS).update(JSON.stringify(program)).digest('hex');
   return `${script} ${seconds} ${digest}`;
 }
 
