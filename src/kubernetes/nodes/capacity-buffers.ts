@@ -23,19 +23,23 @@ export interface Sources {
   readonly planned?: PlannedPlaces | undefined;
 }
 
+/** By what the plan's moves do to a node. The plan's own places rank below zero, in the plan's order. */
+const RANK = { untouched: 0, filled: 1, empty: 2 };
+
 /**
  * Ranks nodes for the places of one subject, lowest first. A check or run of a plan keeps the plan's choice, which its
  * moves leave room for. Next come the nodes that they do not touch. Pods that had no place get none from the
  * room that the moves free, so those nodes rank as infinite.
  */
 export function plannedRank({ planned, occupied }: Sources, subject: string): (node: string) => number {
-  if (!planned) return () => 0;
+  if (!planned) return () => RANK.untouched;
   const own = planned.held.find(([each]) => each === subject)?.[1] ?? [];
   const [filled, emptied] = [new Set(planned.filled), new Set(planned.emptied)];
   return (node) => {
     if (own.includes(node)) return own.indexOf(node) - own.length;
     if (planned.unplaced.includes(subject) && emptied.has(node)) return Infinity;
-    return emptied.has(node) || !occupied.has(node) ? 2 : Number(filled.has(node));
+    if (emptied.has(node) || !occupied.has(node)) return RANK.empty;
+    return filled.has(node) ? RANK.filled : RANK.untouched;
   };
 }
 
@@ -81,8 +85,9 @@ export function holdBuffers(sources: Sources, overhead: Overhead, warnings: Warn
 }
 
 function isActive(buffer: JsonRecord): boolean {
+  const { provisioningStrategy = 'active-capacity' } = recordAt(buffer, 'spec');
   return (
-    /active-capacity$|^undefined$/.test(String(recordAt(buffer, 'spec')['provisioningStrategy'])) &&
+    String(provisioningStrategy).endsWith('active-capacity') &&
     !recordsIn(recordAt(buffer, 'status')['conditions']).some(
       ({ type, status }) => type === 'ReadyForProvisioning' && status === 'False',
     )

@@ -5,7 +5,7 @@ import { isPreferred, scoreOf, withinFinalRules, withinReserve } from '../object
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { enumerate } from './enumerate.ts';
 import { Evictor } from './eviction.ts';
-import { hasRoom, Layout, type RoomMove, type RoomProblem } from './layout.ts';
+import { hasRoom, Layout, PER_UNIT, type RoomMove, type RoomProblem } from './layout.ts';
 
 /** The moves that one replica may cause, including its own. */
 const MOST_MOVES = 3;
@@ -41,7 +41,7 @@ export function fitNodes(
   const offer = (): void => {
     const whole = layout.state.schedule();
     const { schedule, work } = (isDictated ? withinReserve : withinFinalRules)(problem, whole);
-    layout.evaluations += 40 * (work + problem.groups);
+    layout.evaluations += PER_UNIT * (work + problem.groups);
     const isBetter = isDictated || isPreferred(problem, schedule, best);
     if (isBetter && (schedule === whole || fitsNodes(problem, schedule))) best = schedule;
   };

@@ -3,7 +3,7 @@ import { type EndState, endStateOf, scoreOfEnd } from '../end-state.ts';
 import { better, evaluate, levelsOf, type Score } from '../levels.ts';
 import { isPreferred, leastSpare, rankOf } from '../objective.ts';
 import { enumerate } from './enumerate.ts';
-import { Layout, type RoomProblem } from './layout.ts';
+import { Layout, PER_UNIT, type RoomProblem } from './layout.ts';
 
 /** The most pending pods for which every choice of places is tried. */
 const MOST_PODS = 8;
@@ -19,7 +19,8 @@ export function bestSmallPlan(
   enumerate(layout, workLimit, () => {
     if (!better(problem, layout.state.score(), rankOf(problem, end))) return true;
     const other = endStateOf(problem, layout.state.schedule());
-    layout.evaluations += 40 * other.work;
+    // The layout counts evaluations, so work units are converted.
+    layout.evaluations += PER_UNIT * other.work;
     if (isPreferred(problem, other.schedule, end.schedule)) end = other;
     return true;
   });
@@ -47,7 +48,7 @@ export function proveSmallPlan(
     });
     if (!better(problem, scoreWith([]), least)) return true;
     const { spare, work } = leastSpare(problem, schedule);
-    layout.evaluations += 40 * work;
+    layout.evaluations += PER_UNIT * work;
     // The nodes that stay empty cost no less than the spare ones alone, or the held ones alone.
     const ofSpare = spare && scoreWith(spare);
     const assign = (next: number): void => {
