@@ -44,3 +44,16 @@ test('every source path and npm script that a page names exists', () => {
   ).toEqual([]);
   expect(matches(text, /npm run (?:-s )?([\w:-]+)/g).filter((name) => !(name in scripts))).toEqual([]);
 });
+
+test('no URL in a command has raw JSON, which the local Worker refuses', () => {
+  const urls = PAGES.flatMap((page) => matches(readFileSync(page, 'utf8'), /(\/v1\/\S*\?\S*)/g));
+  expect(urls.length).toBeGreaterThan(10);
+  expect(urls.filter((url) => /=[{[]/.test(url))).toEqual([]);
+});
+
+test('every benchmark that a page runs exists', () => {
+  const text = PAGES.map((page) => readFileSync(page, 'utf8')).join('\n');
+  const names = matches(text, /(?:bench -- |node bench\/)([a-z-]+)/g);
+  expect(names.length).toBeGreaterThan(20);
+  expect(names.filter((name) => !existsSync(`bench/${name}.ts`))).toEqual([]);
+});

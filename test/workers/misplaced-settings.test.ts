@@ -26,6 +26,27 @@ test.each([
   expect(await refusal({ snapshot, ...fields })).toMatch(expected);
 });
 
+test.each([
+  { strategy: 'heuristic' },
+  { scores: true },
+  { maxMoves: 1 },
+  { alpha: 0.5 },
+  { latencyIn: 'copies' },
+])('%j in a snapshot is told where it belongs, and works there', async (options) => {
+  const { nodes, workloads } = snapshot;
+  const misplaced = { nodes, workloads, ...options };
+  for (const body of [misplaced, { snapshot: misplaced }])
+    expect(await refusal(body)).toMatch(/^422 .*options go beside the snapshot/);
+  const isNested = (await refusal(misplaced)).includes('\\"options\\": …');
+  expect(await refusal({ snapshot, ...(isNested ? { options } : options) })).toMatch(/^200 /);
+});
+
+test("a snapshot's misspelt field is not taken for an option", async () => {
+  const answer = await refusal({ ...snapshot, curency: 'EUR' });
+  expect(answer).toContain('did you mean currency?');
+  expect(answer).not.toContain('options go');
+});
+
 test('an unknown parameter gets the nearest few', async () => {
   expect(await refusal(snapshot, 'solver=ilp')).toContain('did you mean strategy?');
   expect(await refusal(snapshot, 'numberOfMoves=1')).toMatch(/nearest valid ones are maxMoves, \w+, \w+\./);
