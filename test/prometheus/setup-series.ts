@@ -58,6 +58,11 @@ const SETUPS = {
   ],
   ambient: ambient({}),
   ambientPair: ['a', 'b'].flatMap((__replica__) => ambient({ __replica__ })),
+  formerWaypoint: [
+    tcp('web', 'waypoint', during(0, SPAN - 18 * HOUR)),
+    tcp('waypoint', 'api', during(0, SPAN - 18 * HOUR), INBOUND),
+    http('web', 'api', during(0, SPAN - 18 * HOUR), WAYPOINT),
+  ],
   waypointBesideIdleTcp: [http('web', 'api', 1e6, WAYPOINT), tcp('cron', 'api', 0, INBOUND)],
   waypointOnly: [http('web', 'api', 1e6, WAYPOINT)],
   noSizes: [

@@ -109,6 +109,18 @@ function readerChecks(url: string, name: string, read: Reader): Check[] {
   ];
 }
 
+/** Mimir and Thanos can limit the time that a query spans. */
+async function checkLimitedStore(url: string): Promise<void> {
+  const strict = await refusingRelay(url, ({ query }) =>
+    query.matchAll(/(?:\[|offset )(\d+)s/g).some(([, seconds]) => Number(seconds) > 2 * 86_400),
+  );
+  for (const [setup, truth] of TRUTHS) assertReads(await forPlan(strict, only(setup)), truth, /shorter time/);
+  // This waypoint ran for a quarter of the last day.
+  const former = { 'web waypoint': 250_000, 'waypoint api': 250_000, 'web api': 0 };
+  assertReads(await forPlan(strict, only('formerWaypoint')), former, /shorter time/);
+  assert.match((await forPlan(strict, only('summed'))).said, /far too high/);
+}
+
 async function checkRoute(url: string): Promise<void> {
   for (const [setup, truth] of TRUTHS) {
     const query = new URLSearchParams({ query: `{__name__=~"istio_.+",${only(setup)}}[10m]` });
@@ -184,6 +196,14 @@ export async function checkSetups(folder: string): Promise<[string, boolean][]> 
       async () => {
         const strict = await imitateGoogle(await refusing(url, /increase\(istio/));
         assertReads(await forPlan(strict, only('ambientPair')), LEGS, /only 10 minutes/);
+      },
+    ],
+    ['a store that refuses long queries gives the same calls and warnings', () => checkLimitedStore(url)],
+    [
+      'instant queries find a running waypoint',
+      async () => {
+        const strict = await refusing(url, /^group by \(\) \(last_over_time/);
+        assertReads(await forPlan(strict, only('ambient')), LEGS);
       },
     ],
     ['a call without bytes keeps its latency', () => checkKeepLatency(url, join(folder, 'dump.json'))],
