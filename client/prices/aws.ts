@@ -2,6 +2,7 @@ import { pipeline } from 'node:stream/promises';
 import { parse } from 'csv-parse';
 import { type Bytes, decodeStream } from '../../src/input/bytes.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
+import { isOverlong, LINE_TOO_LONG } from '../../src/model/input/table-lines.ts';
 import { download, type Provider, unanimous } from './provider.ts';
 
 /** Billing operations of plain Linux, and of Windows with its licence. Others add software or bring a licence. */
@@ -44,6 +45,7 @@ async function* candidateLines(body: Bytes): AsyncGenerator<string> {
   const wanted = (line: string): boolean => /^"?SKU"?,|^([^,]*,){1,3}"?OnDemand"?,/.test(line);
   for await (const text of decodeStream(body)) {
     const lines = (rest + text).split('\n');
+    if (lines.some(isOverlong)) throw new Error(LINE_TOO_LONG);
     rest = lines.pop() ?? '';
     yield* lines.filter(wanted).map((line) => `${line}\n`);
   }

@@ -1,9 +1,11 @@
 /** Size and price lists in the layouts of the clouds' commands and of public feeds. */
+
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { AWS_NAME } from '../kubernetes/machines/aws.ts';
 import { regionCode } from '../kubernetes/machines/regions.ts';
 import { sustainedUsePercent } from '../kubernetes/machines/sustained-use.ts';
 import { toQuantity } from './cells.ts';
+import { checkLineLengths } from './rows.ts';
 
 /** A row of a provider's whole list, with the type named as node labels name it. */
 export function providerRow(row: JsonRecord): JsonRecord {
@@ -228,6 +230,7 @@ export function readProviderList(value: unknown): JsonRecord | undefined {
 /** Without `--query`, the table and text output of `aws` nest a dozen sections. Only the names are read from them. */
 export function readAwsListing(text: string): JsonRecord | undefined {
   if (!/^(\|\s*DescribeInstanceTypes|INSTANCETYPES\t)/m.test(text.slice(0, 2000))) return undefined;
+  checkLineLengths(text.split(/\r\n?|\n/));
   const names = new Set(text.split(/[\s|]+/).filter((word) => word.length < 40 && AWS_NAME.test(word)));
   return { prices: Array.from(names, (instanceType) => providerRow({ instanceType })) };
 }
