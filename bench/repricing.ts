@@ -1,6 +1,7 @@
 /**
- * `npm run bench -- repricing [--checkout FOLDER] [--seed 9000] [--count 90] [--work-limit 150000]`: prices the step
- * "Cheaper instance types" again from public tables, which the planner does not get.
+ * `npm run bench -- repricing [--checkout FOLDER] [--seed 58230] [--count 90] [--work-limit 150000]`: prices the step
+ * "Cheaper instance types" again from public tables, which the planner does not get. `--google-spot` takes only
+ * Google's spot clusters without a priced catalog, and `--no-caution` plans without the precautions for estimates.
  */
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
@@ -8,8 +9,8 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Report } from '../src/planning/report/format.ts';
 import { requireData } from './outside-data.ts';
-import { type Cluster, drawCluster, SITUATIONS } from './repricing/clusters.ts';
-import { tablesByRegion } from './repricing/tables.ts';
+import type { Cluster } from './repricing/clusters.ts';
+import { loadWithoutCaution } from './repricing/no-caution.ts';
 
 /** A smaller rise of the bill, in percent, is not counted as a loss. */
 const TOLERANCE = 0.5;
@@ -17,15 +18,21 @@ const TOLERANCE = 0.5;
 const { values } = parseArgs({
   options: {
     checkout: { type: 'string', default: resolve(import.meta.dirname, '..') },
-    seed: { type: 'string', default: '9000' },
+    seed: { type: 'string', default: '58230' },
     count: { type: 'string', default: '90' },
     'work-limit': { type: 'string', default: '150000' },
+    'google-spot': { type: 'boolean' },
+    'no-caution': { type: 'boolean' },
   },
 });
 requireData('repricing');
 
 const load = <Module>(path: string): Promise<Module> =>
   import(pathToFileURL(resolve(values.checkout, path)).href);
+if (values['no-caution']) await loadWithoutCaution(load);
+// These import the product, so they must wait for the line above.
+const { drawCluster, SITUATIONS } = await import('./repricing/clusters.ts');
+const { tablesByRegion } = await import('./repricing/tables.ts');
 const { plan } = await load<typeof import('../client/library.ts')>('client/library.ts');
 const { ErrorList } = await load<typeof import('../src/model/input/error-list.ts')>(
   'src/model/input/error-list.ts',
@@ -103,11 +110,17 @@ function tableRow(title: string, all: readonly Outcome[]): string {
   return `| ${title} | ${figures.map(Math.round).join(' | ')} |`;
 }
 
+function isEstimatedGoogleSpot({ cloud, situation, settings }: Cluster): boolean {
+  return cloud === 'google' && situation.startsWith('Spot') && !settings.catalog;
+}
+
 const tables = tablesByRegion();
 const outcomes: Outcome[] = [];
 for (let seed = Number(values.seed); outcomes.length < Number(values.count); seed++) {
-  const outcome = await outcomeOf(drawCluster(seed, tables));
-  const { cluster, promised, delivered, change } = outcome;
+  const cluster = drawCluster(seed, tables);
+  if (values['google-spot'] && !isEstimatedGoogleSpot(cluster)) continue;
+  const outcome = await outcomeOf(cluster);
+  const { promised, delivered, change } = outcome;
   outcomes.push(outcome);
   console.log(
     `${seed} ${cluster.situation}; ${cluster.region}; ${change}; promised ${promised.toFixed(1)}, delivered ${delivered.toFixed(1)}${delivered < -TOLERANCE ? ' LOSS' : ''}`,
@@ -128,4 +141,7 @@ console.log(
     outcomes.filter(({ cluster }) => cluster.zones === 3),
   ),
 );
-console.log(`\n${Math.round(sum(Object.values(process.cpuUsage())) / 1e6)} CPU seconds`);
+const savings = outcomes.map(({ delivered }) => delivered).filter(Number.isFinite);
+const [mean, least, most] = [sum(savings) / savings.length, Math.min(...savings), Math.max(...savings)];
+console.log(`\nMean saving ${mean.toFixed(1)} %, from ${least.toFixed(1)} to ${most.toFixed(1)} %`);
+console.log(`${Math.round(sum(Object.values(process.cpuUsage())) / 1e6)} CPU seconds`);
