@@ -70,7 +70,7 @@ describe("Google's spot nodes", () => {
     ['on-demand', ['c3d']],
     ['spot', ['c3d', 'e2']],
   ])('with a catalog of %s prices, are offered %j', (kind, expected) => {
-    const csv = `instanceType,capacityType,pricePerHour\nc3d-highmem-4,${kind},0.2\ne2-highmem-8,${kind},0.3`;
+    const csv = `instanceType,capacityType,pricePerHour\nc3d-highmem-4,${kind},0.2\ne2-highmem-8,${kind},0.3\nn2-highmem-8,on-demand,0.4`;
     const found = offered([c3d], csv);
     expect(spotSeries(found)).toEqual(expected);
     expect(found.notes.includes('stay in')).toBe(kind === 'on-demand');
