@@ -1,7 +1,7 @@
 /**
  * `npm run test:alertmanager`: a real Alertmanager alerts a real server: firing, repeating, resolving, with a wrong secret,
  * and while the server is down. Prints what came of each delivery. It needs the Debian package prometheus-alertmanager, or
- * the path of that program in ALERTMANAGER.
+ * the paths of its programs in ALERTMANAGER and AMTOOL. amtool checks the routes of the guide.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { textTable } from '../client/terminal/text-table.ts';
+import { checkGuideRoutes } from '../test/webhooks/guide-routes.ts';
 import { freePort, startDevServer } from './dev-server.ts';
 
 const program = process.env['ALERTMANAGER'] ?? 'prometheus-alertmanager';
@@ -75,6 +76,7 @@ alertmanager.stderr.on('data', (text) => {
 
 const results: [string, boolean][] = [];
 try {
+  results.push(...checkGuideRoutes(folder));
   const isReady = async () => (await fetch(`${alerts}/-/ready`).catch(() => null))?.ok;
   if (!(await until('Alertmanager is ready', isReady))) throw new Error(complaints);
   await alert('NodeCostHigh');
