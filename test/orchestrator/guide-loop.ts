@@ -15,8 +15,15 @@ export interface Orchestrator {
 const guide = readFileSync(join(import.meta.dirname, '../../docs/guides/other-orchestrators.md'), 'utf8');
 const LOOP = guide.slice(guide.indexOf('post() {')).split('```')[0];
 
-/** @param deployment its URL @returns what the loop printed */
-export async function runGuideLoop(deployment: string, orchestrator: Orchestrator): Promise<string> {
+/** Marks the moment of the approval in the output. */
+const APPROVING = 'approving\n';
+const TRACE = `exec 3>&1 2>&1; curl() { [[ $2 != */approve ]] || printf '${APPROVING}' >&3; command curl "$@"; }`;
+
+/** @param deployment its URL @returns what the loop printed before and after it approved the plan */
+export async function runGuideLoop(
+  deployment: string,
+  orchestrator: Orchestrator,
+): Promise<{ warnings: string; output: string }> {
   const server = createServer(async ({ url = '' }, response) => {
     const [, replica, from, to] = url.split('/');
     if (replica) await orchestrator.move(replica, from, to);
@@ -28,7 +35,9 @@ export async function runGuideLoop(deployment: string, orchestrator: Orchestrato
   const folder = mkdtempSync(join(tmpdir(), 'restow-loop-'));
   try {
     const settings = { D: deployment, TRIES: '3', POLL: '0', PACE: '0' };
-    return await run('bash', ['-ec', `${commands}\n${LOOP}`], folder, settings);
+    const printed = await run('bash', ['-ec', [TRACE, commands, LOOP].join('\n')], folder, settings);
+    const [warnings, output] = printed.split(APPROVING);
+    return { warnings, output };
   } finally {
     server.close();
     rmSync(folder, { recursive: true });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { run } from '../../sdk/tools.ts';
 import { ask } from '../released/inputs.ts';
 import { runCases } from '../sdk/harness.ts';
 import { startTestServer } from '../server/test-server.ts';
@@ -49,7 +50,7 @@ async function play(
   await ask('PUT', `${url}/options`, { workLimit: 30_000, ...options });
   const starting: { left: number; start(): void }[] = [];
   let mostDown = 0;
-  const output = await runGuideLoop(url, {
+  const { warnings, output } = await runGuideLoop(url, {
     snapshot() {
       for (const each of starting) if (each.left-- === 0) each.start();
       return {
@@ -72,9 +73,10 @@ async function play(
     },
   });
   assert.ok(mostDown <= 1, 'two replicas of one workload were down');
-  const { state, plan } = await ask('GET', `${url}/plans/latest`);
+  const { id, state, plan } = await ask('GET', `${url}/plans/latest`);
   assert.ok(output.endsWith(`${state}\n`));
-  return { output, plan, stops: starting.length };
+  const { removable } = await ask('GET', `${url}/plans/${id}/review`);
+  return { warnings, output, plan, removable, stops: starting.length };
 }
 
 const expecting = (says: RegExp, stops: number, scene: Scene) => async () => {
@@ -117,7 +119,71 @@ const NETWORK = {
 };
 const SAMPLE = process.env['RESTOW_LONG'] ? 30 : 2;
 
+/** Each job runs in two datacenters, of which the second is more expensive. */
+function twoDatacenters(label: string): Cluster {
+  return {
+    nodes: ['a0', 'a1', 'b0', 'b1'].map((name) => ({
+      ...node(name, name[0] === 'a' ? 1 : 2, name[0]),
+      labels: { [label]: name[0] },
+    })),
+    workloads: [0, 1, 2, 3].map((i) => job(`w${i}`, [`a${i % 2}`, `b${i >> 1}`], { memberOf: [] })),
+  };
+}
+
+/** The guide's command that picks an approved plan must pick a person's older approval. */
+const takesPersonFirst = (guide: string) => async () => {
+  const url = `${server.url}/v1/deployments/d${deployments++}`;
+  const text = readFileSync(`docs/guides/${guide}.md`, 'utf8');
+  const [recipe] = /^P=.*state=approved[\s\S]*?\)$/m.exec(text) ?? assert.fail('no recipe');
+  const pick = () =>
+    run('bash', ['-ec', `api() { curl -fsS "$@"; }\n${recipe}\nprintf %s $P`], '.', { D: url });
+  const propose = async (more: object) => {
+    const options = { allowRecreate: true, workLimit: 30_000, ...more };
+    const path = `${url}/plans/${(await ask('POST', `${url}/plans`, { options })).id}`;
+    await (await fetch(path, { headers: { Prefer: 'wait=50' } })).text();
+    return path;
+  };
+  await ask('PUT', `${url}/snapshot`, shop());
+  const evacuation = await propose({ evacuate: { nodes: ['y'] } });
+  await ask('PUT', `${url}/approval-policy`, { automatic: true, allowRecreate: true });
+  await propose({ maxMoves: 2 });
+  assert.equal(await propose({}), await pick());
+  await ask('POST', `${evacuation}/approve`, {});
+  assert.equal(await pick(), evacuation);
+};
+
 await runCases({
+  async "an unhealthy database's client stays"() {
+    const data = { ...node('data', 9), removable: false, allocatable: { mhz: 2500 } };
+    const database = job('store', [], { requests: { mhz: 7000 }, movable: false, pending: 1 });
+    const { nodes, workloads } = shop();
+    const { output, removable } = await play(
+      { nodes: [...nodes, data], workloads: [...workloads, database] },
+      {},
+    );
+    assert.deepEqual([output, removable.toSorted()], ['applied\n', ['x', 'y']]);
+  },
+  async 'a queued allocation keeps its room'() {
+    const queued = job('queued', [], { requests: { mhz: 9000 }, pending: 1 });
+    const { nodes, workloads } = shop();
+    const { output, removable } = await play(
+      { nodes: [...nodes, node('z', 2)], workloads: [...workloads, queued] },
+      {},
+    );
+    assert.deepEqual([output, removable.toSorted()], ['applied\n', ['x', 'y']]);
+  },
+  async 'jobs stay in two datacenters'() {
+    const cluster = twoDatacenters('topology.kubernetes.io/zone');
+    const { warnings, output, removable } = await play(cluster, {});
+    assert.deepEqual([warnings, output, removable.length], ['', 'applied\n', 2]);
+    for (const { replicas } of cluster.workloads)
+      assert.deepEqual(replicas.map((each) => each.node[0]).sort(), ['a', 'b']);
+  },
+  async 'without the zone label, a warning comes before the approval'() {
+    assert.match((await play(twoDatacenters('datacenter'), {})).warnings, /^Warning: .*location/m);
+  },
+  "the alert guide's executor takes a person's approval first": takesPersonFirst('webhooks'),
+  'so does that of the deployment guide': takesPersonFirst('deployments'),
   'slow replacements are waited for': expecting(/^applied/, 3, { delay: 2 }),
   'a replica that returns to its node restarts once': expecting(/did not happen.\nfailed/, 1, {
     place: (from) => from,

@@ -21,6 +21,10 @@ import { type Reader, settingNames } from './setting-names.ts';
 
 export const HOURS_PER_MONTH = 730;
 
+/** What the rule `priced-target` means for nodes without a price. */
+export const UNPRICED_NODES =
+  'The plan may fill such nodes if they are in use. An empty one takes no pods until it has a price, which may be 0.';
+
 const CENT = 10n ** BigInt(MONEY_SCALE - 2);
 
 /** As `money`, but a saving may be negative, and a sum may be longer than a price. */
