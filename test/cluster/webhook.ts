@@ -27,23 +27,32 @@ export const NO_ANSWER = 'no answer';
 export const TIME_OUT = 'time out';
 
 const PATH = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
-const PROBE = { metadata: { name: 'probe' }, spec: { containers: [{ name: 'main', image: 'none' }] } };
+const PROBE = {
+  metadata: { name: 'webhook-probe' },
+  spec: { containers: [{ name: 'main', image: 'none' }] },
+};
 
 /** Runs `act` while the webhook of `startWebhook` is in force. */
 export async function withWebhook(
   cluster: Cluster,
   admits: readonly Admit[],
   act: () => Promise<unknown>,
+  namespaces?: readonly string[],
 ): Promise<void> {
-  const stop = await startWebhook(cluster, admits);
+  const stop = await startWebhook(cluster, admits, namespaces);
   await act().finally(stop);
 }
 
 /**
  * Starts a webhook on loopback that sees new pods of `default`, and changes of nodes and Deployments.
+ * @param namespaces further namespaces that it covers
  * @returns a function that removes it
  */
-export async function startWebhook(cluster: Cluster, admits: readonly Admit[]): Promise<() => Promise<void>> {
+export async function startWebhook(
+  cluster: Cluster,
+  admits: readonly Admit[],
+  namespaces: readonly string[] = [],
+): Promise<() => Promise<void>> {
   const { api, folder } = cluster;
   // The API server's own certificate is valid for loopback.
   const [key, cert] = ['key', 'crt'].map((end) =>
@@ -52,7 +61,7 @@ export async function startWebhook(cluster: Cluster, admits: readonly Admit[]): 
   let calls = 0;
   const server = createServer({ key, cert }, async (incoming, outgoing) => {
     const { request, ...review } = (await json(incoming)) as { request: AdmissionRequest };
-    const isProbe = request.object.metadata?.name === 'probe';
+    const isProbe = request.object.metadata?.name === PROBE.metadata.name;
     calls += Number(isProbe);
     const message = isProbe ? undefined : admits.map((admit) => admit(request)).find(Boolean);
     if (message === TIME_OUT) return;
@@ -89,7 +98,11 @@ export async function startWebhook(cluster: Cluster, admits: readonly Admit[]): 
     sideEffects: 'None',
     admissionReviewVersions: ['v1'],
     clientConfig: { url, caBundle: cert.toString('base64') },
-    namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'default' } },
+    namespaceSelector: {
+      matchExpressions: [
+        { key: 'kubernetes.io/metadata.name', operator: 'In', values: ['default', ...namespaces] },
+      ],
+    },
     rules,
   };
   await api.post(PATH, { metadata: { name: 'stand-in' }, webhooks: [webhook] });
