@@ -7,7 +7,15 @@ import type { Engine } from '../../src/solver/highs.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { solveCold } from '../../test/solver/cold-start.ts';
 
-export const COMPARED = ['exact', 'ilp', 'search', 'heuristic', 'recreate', 'rolling-update'] as const;
+export const COMPARED = [
+  'exact',
+  'auto',
+  'ilp',
+  'search',
+  'heuristic',
+  'recreate',
+  'rolling-update',
+] as const;
 type Compared = (typeof COMPARED)[number];
 
 /** One strategy's answer, as the checker sees it. */

@@ -27,6 +27,8 @@ export interface Mip {
   start?: Float64Array;
   /** Only solutions with cost·x ≤ objectiveCutoff are wanted. Without one, the status is `infeasible`. */
   objectiveCutoff?: number;
+  /** Does without HiGHS's heuristics, restarts and strong branching, which take most of the time of a small program. */
+  isLean?: boolean;
 }
 
 /** The rounding tolerance for comparing a number of this size. */

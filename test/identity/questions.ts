@@ -2,6 +2,7 @@ import { LATENCY_MODES, type Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
+import { cloudsCase } from '../solver/clouds-cases.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -32,7 +33,9 @@ export function questions(): PlanRequest[] {
     })),
   );
   const cut = { snapshot: largerSnapshot(5), options: { strategy: 'ilp', workLimit: 1 } } as const;
-  return [...tiny, ...larger, ...others, cut];
+  // The phase `placement` finds and proves this plan.
+  const clouds = { snapshot: cloudsCase('rent'), options: {} };
+  return [...tiny, ...larger, ...others, clouds, cut];
 }
 
 function choices(seed: number): Options {

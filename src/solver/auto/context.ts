@@ -1,5 +1,7 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import type { Engine } from '../highs.ts';
+import { unlessTooLarge } from '../ilp/attempt.ts';
+import { PlacementModel } from '../ilp/placement-model.ts';
 import { hasPlacementCosts } from '../levels.ts';
 import { hasFinalRules, withoutFinalRules } from '../objective.ts';
 import type { Strategy } from '../strategy.ts';
@@ -8,6 +10,7 @@ import { type Replicas, replicasOf } from './packing/replicas.ts';
 import { relaxedModel, type SelectionModel, selectionModel } from './selection/master.ts';
 import type { Pool } from './selection/pools.ts';
 import type { State } from './state.ts';
+import { PLACEMENT, SMALL } from './tuning.ts';
 
 /** The problem, and what stages derive from it on demand. None of it is stored between steps. */
 export class Context {
@@ -21,6 +24,7 @@ export class Context {
   #model: SelectionModel | undefined;
   #replicas: Replicas | undefined;
   #cells: { readonly value: Cells | undefined } | undefined;
+  #placementModel: { readonly value: PlacementModel | null } | undefined;
 
   constructor(problem: Problem, engine: Engine, isExhaustive: boolean, strategy: Pipeline) {
     this.strategy = strategy;
@@ -63,6 +67,17 @@ export class Context {
     return this.#cells.value;
   }
 
+  /** Null where locations do not matter, where the model lacks a cost or some nodes, and where it is too large. */
+  get placementModel(): PlacementModel | null {
+    const { objective, groups, surcharge, preferences, unlisted } = this.problem;
+    const isModelled = objective === 'weighted' && surcharge === 0 && !preferences && !unlisted;
+    if (!isModelled || hasFinalRules(this.problem) || groups > SMALL || !this.cells) return null;
+    this.#placementModel ??= {
+      value: unlessTooLarge(() => new PlacementModel(this.model.fleet.problem, PLACEMENT.nonZeros)),
+    };
+    return this.#placementModel.value;
+  }
+
   /** The same request without the final rules. @param lossCase keeps it from choosing nodes that are too large for them */
   relaxed(lossCase: number | undefined): Context {
     const relaxed = new Context(withoutFinalRules(this.problem), this.engine, false, this.strategy);
@@ -92,6 +107,8 @@ export interface PipelinePhase {
   readonly name: string;
   /** Whether its purpose is the bound. */
   readonly isBounding?: true;
+  /** Whether its stages begin a new step. A time limit discards a step with a long call of HiGHS, and nothing else should go with it. */
+  readonly startsStep?: true;
   /** The share of the budget that it may use (`effort.ts`); 0 skips it. Asked before each of its stages. */
   share(context: Context, state: State): number;
   /** A smaller gap counts as this one. */

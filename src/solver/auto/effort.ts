@@ -55,6 +55,12 @@ export function hasShortBudget(problem: Problem): boolean {
   return leastBudget(problem) < budgetFor(problem).least;
 }
 
+/** The work units that closing a relative gap is worth. */
+export function worthOf(problem: Problem, gap: number): number {
+  const { enoughGap, unitsPerGap } = budgetFor(problem);
+  return Math.max((gap - enoughGap) * unitsPerGap, LEAST_WORTH);
+}
+
 /**
  * @param share of the budget that the phase may use; infinite for a phase that always runs to its end
  * @param pools those that are bounded and packed by themselves
@@ -67,13 +73,13 @@ export function isWorthMore(
   pools: number,
 ): boolean {
   if (share === Number.POSITIVE_INFINITY) return true;
-  const { base, perReplica, perPool, most, unitsPerGap, enoughGap, patience } = budgetFor(problem);
+  const { base, perReplica, perPool, most, enoughGap, patience } = budgetFor(problem);
   const usual = Math.min(
     most,
     Math.max(leastBudget(problem), base + perReplica * problem.movableReplicas + perPool * pools),
   );
   const budget = gap > OVERTIME.gap ? OVERTIME.factor * usual : usual;
-  const worth = share * Math.max((gap - enoughGap) * unitsPerGap, LEAST_WORTH);
+  const worth = share * worthOf(problem, gap);
   // Under final rules, one attempt on a large problem can cost more than the whole gap is worth.
   const risked = unpaid + (enoughGap > 0 ? last / 2 : 0);
   return total + last / 2 < budget && spent < share * budget && risked < worth && idle < patience;

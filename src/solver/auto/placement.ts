@@ -1,0 +1,52 @@
+/** The phase `placement`: HiGHS solves `PlacementModel` for a bound, and packing starts from its solution. */
+import { provenValue } from '../ilp/attempt.ts';
+import { limitsOf, withWorkPerCall, workOf } from '../ilp/work.ts';
+import { evaluate, levelsOf } from '../levels.ts';
+import { scoreOf } from '../objective.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import type { Context, StageEnd } from './context.ts';
+import { worthOf } from './effort.ts';
+import { gapOf, raiseBounds, type State } from './state.ts';
+import type { PlacementCall } from './tuning.ts';
+
+/** The limits on nodes and callbacks are those of a fourth attempt of `ilp`, so the work ends a call first. */
+const DOUBLINGS = 3;
+const EXPECTED_WORK_PER_NON_ZERO = 20;
+
+/** One call of HiGHS. It ends its stage, so a job that resumes never repeats it. */
+export async function* placementStage(
+  { problem, placementModel: model, engine }: Context,
+  state: State,
+  { integers, work, isFixed }: PlacementCall,
+): AsyncGenerator<number, StageEnd, void> {
+  if (!model) return { isLast: true };
+  const expected = EXPECTED_WORK_PER_NON_ZERO * model.nonZeros;
+  yield expected;
+  const { constant, unit } = model;
+  const [best] = levelsOf(problem, scoreOf(problem, state.best));
+  // The program charges even the empty plan a slot.
+  const known = state.best.length > 0 ? best : best + problem.alpha;
+  // The cutoff admits the incumbent, so a report of infeasibility never has to be trusted.
+  const mip = {
+    ...model.mipWith(integers, isFixed ? state.placement?.isOpen : undefined),
+    objectiveCutoff: (best + problem.alpha - constant) / unit,
+  };
+  const limited = withWorkPerCall(engine, Math.min(work, worthOf(problem, gapOf(problem, state))), 'returns');
+  // A fresh instance, so that the result cannot depend on what was solved before.
+  engine.reset();
+  const result = await limited.solve(mip, limitsOf(mip, DOUBLINGS));
+  const { status, values, objective, message } = result;
+  if (status === 'failed') state.engineFailed = message ?? status;
+  const [staying] = levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE));
+  const bound = provenValue({ mip, constant, unit }, result);
+  // A bound above the incumbent is a fault of HiGHS.
+  if (!isFixed && bound <= known) raiseBounds(state, [Math.min(bound, staying)]);
+  const value = Math.round(constant + unit * (objective ?? Infinity));
+  if (values && (value < best || !state.placement))
+    state.placement = { ...model.placementAt(values), value, packings: 0 };
+  if (!isFixed) state.isPlacementHard = status !== 'optimal';
+  const spent = Math.max(expected, workOf(mip, result));
+  // The call comes on top of the budget, so one that gains nothing takes no attempt from packing.
+  state.effort = { ...state.effort, total: state.effort.total - spent };
+  return { isLast: true, work: spent - expected };
+}
