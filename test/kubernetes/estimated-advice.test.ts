@@ -117,6 +117,13 @@ describe("Google's spot nodes", () => {
     expect(notes).not.toContain('stay in');
   });
 
+  test('with GPUs do not set the series of other groups', () => {
+    const items = [group('a', 'e2-standard-8'), group('b', 'g2-standard-4', SPOT)];
+    const found = offered(items, undefined, { spot: true, arm: true });
+    expect(spotSeries(found)).toContain('e2');
+    expect(found.notes).not.toContain('stay in');
+  });
+
   test('restrict nothing where none runs', () => {
     const found = offered([group('a', 'c3d-highmem-8')], undefined, { spot: true });
     expect(spotSeries(found)).toContain('e2');

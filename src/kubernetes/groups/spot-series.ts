@@ -1,15 +1,19 @@
-import { googleSeriesOf } from '../machines/names.ts';
+import { googleSeriesOf, specialKindOf } from '../machines/names.ts';
 import type { ClusterNode } from '../nodes/node.ts';
+import { GPU } from './instance-types.ts';
 
 /**
  * The machine series that a cluster runs as Google's spot nodes. Each series has its own spot discount, so an estimate
- * can compare only the types of one series.
+ * can compare only the types of one series. GPU machines are left out, because their GPU decides their series.
  */
 export class SpotSeries {
   readonly #running: ReadonlySet<string>;
 
   constructor(workers: readonly ClusterNode[]) {
-    const spot = workers.filter(({ capacityType }) => capacityType === 'spot');
+    const spot = workers.filter(
+      ({ capacityType, instanceType = '', capacity }) =>
+        capacityType === 'spot' && specialKindOf(instanceType, Boolean(capacity.get(GPU))) !== 'gpu',
+    );
     this.#running = new Set(spot.flatMap(({ instanceType }) => googleSeriesOf(instanceType) ?? []));
   }
 
@@ -20,7 +24,7 @@ export class SpotSeries {
   /** Whether a spot node of this type would be a change of series. */
   isOther(instanceType: string): boolean {
     const series = this.#running.size > 0 ? googleSeriesOf(instanceType) : undefined;
-    return series !== undefined && !this.#running.has(series);
+    return series !== undefined && !this.#running.has(series) && specialKindOf(instanceType, false) !== 'gpu';
   }
 
   note(): string {
