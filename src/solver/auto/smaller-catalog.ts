@@ -43,7 +43,12 @@ export function withSmallerCatalogFirst(strategy: Strategy): Strategy {
 async function chooseNodes(given: Problem, engine: Engine, workLimit: number): Promise<Checkpoint> {
   const problem = { ...given, lesser: undefined, from: undefined, typeLimit: undefined };
   const units = Math.min(MOST_CHOICE_WORK, Math.ceil(SHARES.choice * workLimit));
-  const { best, bounds, work } = await pipeline.step(problem, pipeline.start(problem), units, engine, units);
+  let found = await pipeline.step(problem, pipeline.start(problem), units, engine, units);
+  let { work } = found;
+  // A step ends early before a long call of HiGHS.
+  for (; !found.done && work < units; work += found.work)
+    found = await pipeline.step(problem, found.state, units - work, engine, units);
+  const { best, bounds } = found;
   const trivial = trivialBounds(problem);
   return {
     ...{ state: NO_STATE, best: EMPTY_SCHEDULE, done: false, proved: false, binding: [], work },
