@@ -105,6 +105,7 @@ export async function ablatePhases(seed: number, files: readonly string[] = []):
   }
   printRow('Without', 'Ran in', 'Dearer', 'Cheaper', 'Worst objective, %', 'Worst gap, points', 'Work');
   for (const [at, runs] of pairs.entries()) {
+    if (runs.length === 0) continue;
     const rises = runs.map(({ all, less }) => (100 * (less.value - all.value)) / (all.value || 1));
     const worstOf = (changes: number[]): string => {
       const most = Math.max(...changes);
