@@ -110,7 +110,11 @@ class Planning:
 
     def add_limit(self, call: dict[str, Any], delays: dict[frozenset[str], int]) -> None:
         for region, slot in product(self.regions, SLOTS):
-            far = [h for h in self.regions if delays.get(frozenset((region, h)), 0) > call["maxLatencyMicroseconds"]]
+            far = [
+                h
+                for h in self.regions
+                if delays.get(frozenset((region, h)), 0) > call["maxLatencyMicroseconds"]
+            ]
             for one, other in ((call["from"], call["to"]), (call["to"], call["from"])):
                 too_far = sum(self.count[other, h, slot] for h in far)
                 self.model.add(too_far <= self.size(other) * (1 - self.present[one, region, slot]))
@@ -121,11 +125,17 @@ class Planning:
         total = self.size(caller) * self.size(callee)
         pairs = {link: model.new_int_var(0, total, "") for link in product(self.regions, self.regions)}
         for g in self.regions:
-            model.add(sum(pairs[g, h] for h in self.regions) == self.size(callee) * self.count[caller, g, LAST])
-            model.add(sum(pairs[h, g] for h in self.regions) == self.size(caller) * self.count[callee, g, LAST])
+            model.add(
+                sum(pairs[g, h] for h in self.regions) == self.size(callee) * self.count[caller, g, LAST]
+            )
+            model.add(
+                sum(pairs[h, g] for h in self.regions) == self.size(caller) * self.count[callee, g, LAST]
+            )
         if min(self.size(caller), self.size(callee)) > 1:
             for (g, h), count in pairs.items():
-                model.add_multiplication_equality(count, self.count[caller, g, LAST], self.count[callee, h, LAST])
+                model.add_multiplication_equality(
+                    count, self.count[caller, g, LAST], self.count[callee, h, LAST]
+                )
         gigabytes = call["stress"] * 3600 / 1e9 / total
         return sum(int(SCALE * gigabytes * tariffs.get(frozenset(link), 0)) * n for link, n in pairs.items())
 
@@ -134,7 +144,13 @@ class Planning:
             return int(solver.value(table[name, node, slot] - table[name, node, slot - 1]))
 
         return [
-            {"workload": f"default/{name}", "replica": one["name"], "from": one["node"], "to": to, "mode": "surge"}
+            {
+                "workload": f"default/{name}",
+                "replica": one["name"],
+                "from": one["node"],
+                "to": to,
+                "mode": "surge",
+            }
             for name, workload in self.workloads.items()
             for one, to in zip(
                 [one for one in workload["replicas"] if change(self.originals, name, one["node"])],
