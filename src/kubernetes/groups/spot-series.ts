@@ -1,6 +1,6 @@
 import { googleSeriesOf, specialKindOf } from '../machines/names.ts';
 import type { ClusterNode } from '../nodes/node.ts';
-import { GPU } from './instance-types.ts';
+import { isGpuNode } from './instance-types.ts';
 
 /**
  * The machine series that a cluster runs as Google's spot nodes. Each series has its own spot discount, so an estimate
@@ -10,10 +10,7 @@ export class SpotSeries {
   readonly #running: ReadonlySet<string>;
 
   constructor(workers: readonly ClusterNode[]) {
-    const spot = workers.filter(
-      ({ capacityType, instanceType = '', capacity }) =>
-        capacityType === 'spot' && specialKindOf(instanceType, Boolean(capacity.get(GPU))) !== 'gpu',
-    );
+    const spot = workers.filter((node) => node.capacityType === 'spot' && !isGpuNode(node));
     this.#running = new Set(spot.flatMap(({ instanceType }) => googleSeriesOf(instanceType) ?? []));
   }
 

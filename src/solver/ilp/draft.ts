@@ -28,7 +28,13 @@ interface DraftOptions {
 /** A draft that has the move columns and no rows yet. */
 export function startDraft(problem: Problem, { slots, relaxed, nonZeros, among }: DraftOptions): Draft {
   const program = new Program(nonZeros);
+  const moves = addMoves(problem, program, slots, among);
+  return { problem, program, moves, hosted: hostedGroups(problem), relaxed };
+}
+
+/** The groups that start on each node. */
+export function hostedGroups(problem: Problem): number[][] {
   const hosted = Array.from({ length: problem.nodes }, (): number[] => []);
   for (let group = 0; group < problem.groups; group++) hosted[problem.groupNode[group]].push(group);
-  return { problem, program, moves: addMoves(problem, program, slots, among), hosted, relaxed };
+  return hosted;
 }
