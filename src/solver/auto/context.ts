@@ -109,6 +109,10 @@ export interface PipelinePhase {
   readonly isBounding?: true;
   /** Whether its stages begin a new step. A time limit discards a step with a long call of HiGHS, and nothing else should go with it. */
   readonly startsStep?: true;
+  /** Whether it completes the first bound, by which a repaired earlier plan is judged. */
+  readonly completesFirstBound?: true;
+  /** Whether its work comes on top of the budget, so that it takes no attempt from later phases. The work limit still counts it. */
+  readonly isBeyondBudget?: true;
   /** The share of the budget that it may use (`effort.ts`); 0 skips it. Asked before each of its stages. */
   share(context: Context, state: State): number;
   /** A smaller gap counts as this one. */

@@ -45,8 +45,5 @@ export async function* placementStage(
   if (values && (value < best || !state.placement))
     state.placement = { ...model.placementAt(values), value, packings: 0 };
   if (!isFixed) state.isPlacementHard = status !== 'optimal';
-  const spent = Math.max(expected, workOf(mip, result));
-  // The call comes on top of the budget, so one that gains nothing takes no attempt from packing.
-  state.effort = { ...state.effort, total: state.effort.total - spent };
-  return { isLast: true, work: spent - expected };
+  return { isLast: true, work: Math.max(0, workOf(mip, result) - expected) };
 }
