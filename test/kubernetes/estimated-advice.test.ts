@@ -94,6 +94,18 @@ describe("Google's spot nodes", () => {
     expect(spotSeries(offered(items, undefined, { spot: true }))).toContain('t2a');
   });
 
+  test('are not drawn into a series that running pods select', () => {
+    const selecting = requesting({ cpu: '100m' }, { nodeSelector: { [TYPE]: 'e2-standard-4' } });
+    const items = [
+      c3d,
+      group('b', 'e2-standard-4'),
+      deployment('picky', ['b0', 'b1', 'b2', 'b3'], selecting),
+    ];
+    const found = offered(items, undefined, { spot: true });
+    expect(spotSeries(found)).toEqual(['c3d']);
+    expect(found.notes).toContain('stay in');
+  });
+
   test('leave another series to a pending pod that needs it', async () => {
     const waiting = pending({ cpu: '1' }, { nodeSelector: { [TYPE]: 'n2-standard-4' } });
     const result = await advice([c3d, waiting], {}, { makeRoom: true });
