@@ -8,8 +8,21 @@ export const ROOT = join(import.meta.dirname, '..');
 
 /** Bundles the command as `main.mjs`, with all that it needs at run time. @param entries further modules, by name */
 export async function bundle(folder: string, entries: Record<string, string> = {}): Promise<void> {
+  await bundleCode(ROOT, folder, entries);
+  // `restow serve` needs the web page.
+  await buildAssets();
+  cpSync(join(ROOT, 'public'), join(folder, 'public'), { recursive: true });
+  writeFileSync(join(folder, 'sbom.cdx.json'), `${JSON.stringify(billOfMaterials(folder), null, 2)}\n`);
+}
+
+/** Bundles the command of the checkout at `root`, without the web page. */
+export async function bundleCode(
+  root: string,
+  folder: string,
+  entries: Record<string, string> = {},
+): Promise<void> {
   await build({
-    root: ROOT,
+    root,
     configFile: false,
     logLevel: 'warn',
     publicDir: false,
@@ -22,9 +35,9 @@ export async function bundle(folder: string, entries: Record<string, string> = {
       license: { fileName: 'THIRD-PARTY-LICENSES.md' },
       rolldownOptions: {
         input: {
-          main: 'client/kubectl-restow.ts',
-          'solver-thread': 'server/solver-thread.ts',
-          'request-thread': 'server/request-thread.ts',
+          main: join(root, 'client/kubectl-restow.ts'),
+          'solver-thread': join(root, 'server/solver-thread.ts'),
+          'request-thread': join(root, 'server/request-thread.ts'),
           ...entries,
         },
         output: { entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },
@@ -32,15 +45,11 @@ export async function bundle(folder: string, entries: Record<string, string> = {
     },
   });
   // HiGHS loads its WebAssembly file from the folder of the bundle.
-  copyFileSync(join(ROOT, 'node_modules/highs/build/highs.wasm'), join(folder, 'highs.wasm'));
-  // `restow serve` needs the web page.
-  await buildAssets();
-  cpSync(join(ROOT, 'public'), join(folder, 'public'), { recursive: true });
-  cpSync(join(ROOT, 'migrations'), join(folder, 'migrations'), {
+  copyFileSync(join(root, 'node_modules/highs/build/highs.wasm'), join(folder, 'highs.wasm'));
+  cpSync(join(root, 'migrations'), join(folder, 'migrations'), {
     recursive: true,
     filter: (path) => !path.endsWith('meta'),
   });
-  writeFileSync(join(folder, 'sbom.cdx.json'), `${JSON.stringify(billOfMaterials(folder), null, 2)}\n`);
 }
 
 /** The bundled packages in CycloneDX, for scanners. They are devDependencies, which `npm audit --omit=dev` skips. */
