@@ -1,0 +1,2 @@
+strategy: ilp
+maxMoves: 12
