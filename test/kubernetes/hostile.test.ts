@@ -254,7 +254,7 @@ test('secrets of a dump appear neither in the result nor in errors', () => {
   expect(JSON.stringify(faults)).not.toContain(CANARY);
 });
 
-test('owner cycles and names from Object.prototype are handled', () => {
+test('owners and labels may have names from Object.prototype', () => {
   const odd = ['constructor', 'toString', 'hasOwnProperty', 'valueOf'];
   const pods = odd.map((name) =>
     pod(name.toLowerCase(), 'n1', { metadata: controller('apps/v1', name, name), labels: { [name]: 'x' } }),
