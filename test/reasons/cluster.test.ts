@@ -15,7 +15,10 @@ import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 const file = (name: string): unknown =>
   JSON.parse(readFileSync(join(EXAMPLES_FOLDER, 'cluster', name), 'utf8'));
 
-test('the example cluster gets proved obstacles, except for its edge, and some proved costs', async () => {
+test('the example cluster gets proved obstacles, except for its edge, and some proved costs', {
+  tags: 'slow',
+  timeout: 240_000,
+}, async () => {
   const answer = readSnapshotRequest({ objects: file('objects.json'), prices: file('prices.json') });
   if ('errors' in answer) throw new Error(answer.errors[0].message);
   const question = { snapshot: answer.snapshot, options: {} };
@@ -34,4 +37,4 @@ test('the example cluster gets proved obstacles, except for its edge, and some p
   for (const { reasons } of keptFor) expect(reasons).not.toEqual([]);
   expect(kept.filter(({ proved }) => proved).length).toBeGreaterThanOrEqual(3);
   expect(staying.filter(({ proved }) => proved).length).toBeGreaterThanOrEqual(5);
-}, 240_000);
+});

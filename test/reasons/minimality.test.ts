@@ -44,7 +44,10 @@ async function isPossible({ snapshot, options }: PlanRequest, { kind, name }: Cl
   return missed === 0;
 }
 
-test('lifting all reasons makes the best plan do it, lifting some never does', async () => {
+test('lifting all reasons makes the best plan do it, lifting some never does', {
+  tags: 'slow',
+  timeout: 1_200_000,
+}, async () => {
   const counts = new Map<string, number>();
   let claims = 0;
   let several = 0;
@@ -90,4 +93,4 @@ test('lifting all reasons makes the best plan do it, lifting some never does', a
     ({ rule }) => !['reserve', 'types-per-group', 'group-limit'].includes(rule),
   );
   if (LONG) for (const { rule } of drawn) expect(counts.get(rule) ?? 0, rule).toBeGreaterThan(0);
-}, 1_200_000);
+});

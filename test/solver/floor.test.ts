@@ -28,28 +28,32 @@ test.each<[string, Options, Options]>([
   ['downtime', {}, { allowRecreate: true }],
   ['restarts beside new nodes', { openable: [dear] }, { restarts: 'replicated' }],
   ['spot nodes', { openable: [dear] }, { openable: [dear, spot] }],
-])('the plan without %s is the floor, however poor the search with them', async (_, less, more) => {
-  const snapshot = cluster(8, 1);
-  const [lesser, whole] = await Promise.all(
-    [less, { ...less, ...more }].map((options) => prepare(snapshot, { reserve, ...options }, 'test')),
-  );
-  const strategy = pipelineOf(
-    PHASES.filter(({ name }) => ['bound', 'relax', 'pack', 'floor'].includes(name)).map((phase) => ({
-      ...phase,
-      share: (context, state) =>
-        context.problem === whole.problem && phase.name !== 'floor' ? 0 : phase.share(context, state),
-    })),
-  );
-  const valueOf = async (prepared: typeof whole, workLimit = DEFAULT_WORK_LIMIT): Promise<number> => {
-    const run = await runStrategy(prepared.problem, strategy, workLimit, engine);
-    const { plan, rejected } = checked(snapshot, prepared.resolved, strategy, draft(prepared, run));
-    expect(rejected).toEqual([]);
-    return Number(plan.cost.after);
-  };
-  const floor = await valueOf(lesser);
-  expect(await valueOf(whole, 1)).toBeGreaterThan(floor);
-  expect(await valueOf(whole)).toBeLessThanOrEqual(floor);
-});
+])(
+  'the plan without %s is the floor, however poor the search with them',
+  { tags: 'slow' },
+  async (_, less, more) => {
+    const snapshot = cluster(8, 1);
+    const [lesser, whole] = await Promise.all(
+      [less, { ...less, ...more }].map((options) => prepare(snapshot, { reserve, ...options }, 'test')),
+    );
+    const strategy = pipelineOf(
+      PHASES.filter(({ name }) => ['bound', 'relax', 'pack', 'floor'].includes(name)).map((phase) => ({
+        ...phase,
+        share: (context, state) =>
+          context.problem === whole.problem && phase.name !== 'floor' ? 0 : phase.share(context, state),
+      })),
+    );
+    const valueOf = async (prepared: typeof whole, workLimit = DEFAULT_WORK_LIMIT): Promise<number> => {
+      const run = await runStrategy(prepared.problem, strategy, workLimit, engine);
+      const { plan, rejected } = checked(snapshot, prepared.resolved, strategy, draft(prepared, run));
+      expect(rejected).toEqual([]);
+      return Number(plan.cost.after);
+    };
+    const floor = await valueOf(lesser);
+    expect(await valueOf(whole, 1)).toBeGreaterThan(floor);
+    expect(await valueOf(whole)).toBeLessThanOrEqual(floor);
+  },
+);
 
 test('a lesser request is the request that a user would make', async () => {
   const snapshot = cluster(8, 1);

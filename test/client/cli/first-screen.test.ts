@@ -66,16 +66,20 @@ test('the example fits one screen, which has the bill, the risk, the further sav
   );
 });
 
-test.each([1, 2, 3, 4, 5])('messy cluster %i fits one screen, and loses no risk uncounted', async (seed) => {
-  const flags = [[], ['--allow-recreate', '--spot', ...NO_RESERVE], ['--make-room']][seed % 3];
-  const args = [file(messyCluster(seed)), '--work-limit', '5000', ...flags];
-  const screen = await screenOf(...args);
-  const { out } = await withReserve('plan', ...args, '-o', 'report');
-  const counted = Number(/! (\d+) more warnings?:/.exec(screen)?.[1] ?? 0);
-  const shown = (screen.match(/^ {2}! /gm)?.length ?? 0) - Math.sign(counted);
-  expect(shown + counted).toBe(JSON.parse(out).risks.length);
-  expect(screen).toMatch(/(today →|You pay).*^Next: /ms);
-});
+test.each([1, 2, 3, 4, 5])(
+  'messy cluster %i fits one screen, and loses no risk uncounted',
+  { tags: 'slow' },
+  async (seed) => {
+    const flags = [[], ['--allow-recreate', '--spot', ...NO_RESERVE], ['--make-room']][seed % 3];
+    const args = [file(messyCluster(seed)), '--work-limit', '5000', ...flags];
+    const screen = await screenOf(...args);
+    const { out } = await withReserve('plan', ...args, '-o', 'report');
+    const counted = Number(/! (\d+) more warnings?:/.exec(screen)?.[1] ?? 0);
+    const shown = (screen.match(/^ {2}! /gm)?.length ?? 0) - Math.sign(counted);
+    expect(shown + counted).toBe(JSON.parse(out).risks.length);
+    expect(screen).toMatch(/(today →|You pay).*^Next: /ms);
+  },
+);
 
 test('emptyDir data is a risk only for the pods that move', async () => {
   const cache = deployment('cache', ['big'], scratch);
