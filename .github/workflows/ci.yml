@@ -1,4 +1,4 @@
-# Runs both tiers of every suite. This workflow is linted, and has not run yet.
+# Runs both tiers of every suite.
 name: CI
 on:
   pull_request:

@@ -1,5 +1,5 @@
 # Publishes a version when its tag is pushed and the tests pass: the image and the chart to the repository's registry, and the
-# packages with their list of bundled dependencies as a release. This workflow is linted, and has not run yet.
+# packages with their list of bundled dependencies as a release.
 name: Release
 on:
   push:

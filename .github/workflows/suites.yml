@@ -1,4 +1,4 @@
-# Runs the suites of .ci/run as parallel jobs. This workflow is linted, and has not run yet.
+# Runs the suites of .ci/run as parallel jobs.
 name: Suites
 on:
   workflow_call:

@@ -1,4 +1,4 @@
-# Runs the full counts of every suite. This workflow is linted, and has not run yet.
+# Runs the full counts of every suite.
 name: Weekly
 on:
   schedule:
