@@ -45,6 +45,8 @@ const ANCHOR = pod('anchor', 'n2');
 const TOLERANT = { tolerations: [{ key: 'spot', operator: 'Exists' }] };
 const BORDERS = [
   ['eks.amazonaws.com/compute-type', undefined, 'hybrid'],
+  ['openyurt.io/is-edge-worker', 'false', 'true'],
+  ['topology.ebs.csi.aws.com/outpost-id', undefined, 'op-1'],
   ['node.kubernetes.io/windows-build', '10.0.17763', '10.0.20348'],
   ['iam.gke.io/gke-metadata-server-enabled', 'true', undefined],
 ] as const;

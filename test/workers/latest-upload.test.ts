@@ -131,3 +131,12 @@ test.each([
   await upload(change);
   expect(await ask('GET', `plans/${id}`)).toMatchObject({ state });
 });
+
+test('the stored catalog offers no node in a zone that a request evacuates', async () => {
+  const zone = 'topology.kubernetes.io/zone';
+  const nodes = ['a', 'b'].map((name) => machine(name, 'm5.xlarge', { [zone]: `zone-${name}` }));
+  await ask('PUT', 'snapshot', list(nodes, deployment('web', ['a'])), 'catalog=true');
+  const { plan } = await report({ evacuate: { selector: { [zone]: 'zone-a' } }, workLimit: 20_000 });
+  const { openable = [] }: Plan['options'] = plan.options;
+  expect(new Set(openable.map(({ location }) => location))).toEqual(new Set(['zone-b']));
+});

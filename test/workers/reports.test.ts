@@ -8,6 +8,7 @@ import { decompress, type StoredChunk } from '../../src/store/compression.ts';
 import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
 import { NODE_PURPOSES } from '../planning/node-purposes.ts';
 import { PROMISED_ROOM } from '../planning/promised-room.ts';
+import { BRIEFLY, TWO_CLOUD_CASES } from '../planning/two-clouds.ts';
 import { endJobs } from './end-jobs.ts';
 import { startApp } from './start-app.ts';
 
@@ -282,3 +283,11 @@ test.each(Object.entries(PROMISED_ROOM))('%s', async (_, { manifests, isWhole, v
   const query = isWhole || manifests ? '' : '?steps=none';
   verify(await reportOf(post(JSON.stringify(body), query, { 'Restow-Plan-Form': '0.6' })));
 });
+
+test.each(Object.entries(TWO_CLOUD_CASES))(
+  '%s',
+  async (_, { verify, add, prices: file, options: chosen, ...request }) => {
+    const body = { ...request, ...file, add: add && JSON.stringify(add), options: { ...BRIEFLY, ...chosen } };
+    verify(await reportOf(post(JSON.stringify(body), '?steps=none')));
+  },
+);

@@ -16,12 +16,19 @@ const DEFAULT_CLASSES: ReadonlyMap<unknown, string> = new Map([
   ['managed-premium', 'premium'],
 ]);
 
+/** Undefined for a volume that is no Google or Azure disk. */
+export function cloudOfDisk(volume: unknown): 'azure' | 'google' | undefined {
+  const spec = recordAt(volume, 'spec');
+  const { driver } = recordAt(spec, 'csi');
+  if (driver === 'pd.csi.storage.gke.io' || 'gcePersistentDisk' in spec) return 'google';
+  return driver === 'disk.csi.azure.com' || 'azureDisk' in spec ? 'azure' : undefined;
+}
+
 /** @returns undefined for a volume that is no Google or Azure disk, and `unknown` where nothing tells its kind */
 export function diskKindOf(volume: unknown, storageClass: (name: string) => unknown): string | undefined {
   const spec = recordAt(volume, 'spec');
-  const { driver } = recordAt(spec, 'csi');
-  const isGoogle = driver === 'pd.csi.storage.gke.io' || 'gcePersistentDisk' in spec;
-  if (!isGoogle && driver !== 'disk.csi.azure.com' && !('azureDisk' in spec)) return undefined;
+  const cloud = cloudOfDisk(volume);
+  if (!cloud) return undefined;
   const found = storageClass(String(spec['storageClassName']));
   const [, stated] =
     [
@@ -30,7 +37,7 @@ export function diskKindOf(volume: unknown, storageClass: (name: string) => unkn
     ].find(([key]) => /^(type|skuname|storageaccounttype)$/i.test(key)) ?? [];
   if (stated === undefined && found === undefined)
     return DEFAULT_CLASSES.get(spec['storageClassName']) ?? 'unknown';
-  if (!isGoogle) return /premium|ultra/i.test(`${stated}`) ? 'premium' : 'standard';
+  if (cloud === 'azure') return /premium|ultra/i.test(`${stated}`) ? 'premium' : 'standard';
   return stated === 'dynamic' ? 'unknown' : `${stated ?? 'pd-standard'}`.toLowerCase();
 }
 

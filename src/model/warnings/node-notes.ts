@@ -1,6 +1,7 @@
 /**
  * What a report needs to know about sets of nodes. These facts are entries of `warnings`, the one open list that every
- * release reads, with the nodes in `workloads`. They decide no plan, so the normal form and all views leave them out.
+ * release reads, with the nodes in `workloads`. They reach a plan only through the defaults of its options, so the
+ * normal form and all views leave them out.
  */
 import type { Snapshot } from '../snapshot.ts';
 
@@ -10,7 +11,11 @@ const MEANING = {
   'daemon-nodes': 'runs only on these nodes',
   'autoscaler-node': 'runs only on this node',
   'full-groups': 'removes these nodes, but cannot add more',
+  'guessed-nodes': 'stands in for the prices of some nodes',
+  'cloud-nodes': 'runs some of the nodes',
 };
+/** The notes from which the default of `keep` follows. */
+export const PRICE_NOTES = ['guessed-nodes', 'cloud-nodes'] as const;
 export type NodeNoteCode = keyof typeof MEANING;
 type Warning = NonNullable<Snapshot['warnings']>[number];
 

@@ -415,3 +415,6 @@ export function removersText({ nodes }: Pick<Report, 'nodes'>, characters: numbe
   });
   return parts.join('; ');
 }
+
+/** The cause of a risk whose unpriced traffic may take much of the saving. No view hides it. */
+export const ADDED_TRAFFIC = 'added-traffic';

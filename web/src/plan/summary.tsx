@@ -11,6 +11,7 @@ import { existingFaults } from '../../../src/planning/report/resilience.ts';
 import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
 import { localRoutingText } from '../../../src/planning/report/traffic.ts';
 import {
+  ADDED_TRAFFIC,
   assumptionsOf,
   change,
   otherShares,
@@ -57,6 +58,7 @@ export function Summary({
   // A report of an earlier release has only caveats.
   const risks = report.risks ? riskEntries(report).map(riskItem) : report.caveats;
   const assumptions = report.risks ? assumptionsOf(plan) : [];
+  const traffic = report.risks?.findLastIndex(({ cause }) => cause === ADDED_TRAFFIC) ?? -1;
   const routing = localRoutingText(report);
   const faults = existingFaults(report);
   return (
@@ -67,7 +69,7 @@ export function Summary({
         <h3>Risks</h3>
         {risks.length > 0 ? (
           <div class="notice">
-            <List items={risks} initial={hidesNext ? RISKS_BEFORE_APPROVAL : 3} />
+            <List items={risks} initial={Math.max(hidesNext ? RISKS_BEFORE_APPROVAL : 3, traffic + 1)} />
           </div>
         ) : (
           <p class="muted">None found.</p>

@@ -1,0 +1,21 @@
+import type { Snapshot } from '../../model/snapshot.ts';
+import { nodeNote } from '../../model/warnings/node-notes.ts';
+import { cloudRegions } from '../machines/cloud-regions.ts';
+import type { Prices } from '../prices.ts';
+import { type ClusterNode, locationOf } from './node.ts';
+
+/** Names the nodes with guessed prices at other providers, and those of the large clouds, if a cluster has both. */
+export function priceNotes(nodes: readonly ClusterNode[], prices: Prices): NonNullable<Snapshot['warnings']> {
+  if (!prices.isEstimated) return [];
+  const regions = cloudRegions(nodes);
+  const inClouds = regions.flatMap((region) => (region.cloud ? region.nodes : []));
+  const guessed = regions
+    .flatMap((region) => (region.cloud ? [] : region.nodes))
+    .filter((node) => locationOf(node) !== undefined && !prices.isStated(node));
+  if (inClouds.length === 0 || guessed.length === 0) return [];
+  const namesOf = (some: readonly ClusterNode[]): string[] => some.map(({ name }) => name);
+  return [
+    nodeNote('guessed-nodes', 'A flat rate', namesOf(guessed)),
+    nodeNote('cloud-nodes', 'AWS, Azure or Google Cloud', namesOf(inClouds)),
+  ];
+}

@@ -1,0 +1,118 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { Pseudonyms } from '../../client/anonymous/pseudonyms.ts';
+import { anonymized } from '../../client/anonymous/snapshot.ts';
+import { withZoneLatency } from '../../client/cluster/network.ts';
+import { plan as command } from '../../client/commands/plan.ts';
+import { screenTop } from '../../client/terminal/first-screen.ts';
+import { statedRegion } from '../../src/model/network/regions.ts';
+import { withDefaults } from '../../src/model/options/defaults.ts';
+import { isLatencyNote } from '../../src/network/region-latency.ts';
+import type { Report } from '../../src/planning/report/format.ts';
+import { apps, aws, google, hetzner, REGION } from '../kubernetes/clouds.ts';
+import { ZONE } from '../kubernetes/machines.ts';
+import { list } from '../kubernetes/objects.ts';
+import { prepared } from './advised.ts';
+import { BESIDE_AWS, BRIEFLY, type CloudCase, TWO_CLOUD_CASES } from './two-clouds.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'restow-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function saved(name: string, document: unknown): string {
+  writeFileSync(join(folder, `${name}.json`), JSON.stringify(document));
+  return join(folder, `${name}.json`);
+}
+
+async function reportOf({
+  objects,
+  snapshot,
+  catalog,
+  options,
+  verify: _,
+  ...files
+}: CloudCase): Promise<Report> {
+  const flags = Object.entries({ ...files, config: { ...BRIEFLY, ...options } }).flatMap(
+    ([name, document]) => [`--${name}`, saved(name, document)],
+  );
+  const out: string[] = [];
+  const terminal = {
+    say: () => undefined,
+    out: (text: string) => void out.push(text),
+    confirm: async () => true,
+    env: {},
+  };
+  await command.run(
+    [
+      saved('input', objects ?? snapshot),
+      ...(catalog ? ['--catalog'] : []),
+      ...flags,
+      '--steps',
+      'none',
+      '-o',
+      'report',
+    ],
+    terminal,
+  );
+  return JSON.parse(out.join(''));
+}
+
+const snapshotOf = (objects: unknown) =>
+  prepared(JSON.parse(JSON.stringify(objects)), {
+    nodePrices: {},
+    estimatePrices: true,
+    deferOffers: () => undefined,
+  }).snapshot;
+
+test.each(Object.entries(TWO_CLOUD_CASES))('%s', async (_, each) => each.verify(await reportOf(each)));
+
+test('the first screen names unpriced traffic, even without room for its warning', async () => {
+  const report = await reportOf(TWO_CLOUD_CASES['a region loses its last worker to an estimate']);
+  const screen = (lines: number) =>
+    screenTop(report, 80, lines)
+      .map(({ text }) => text)
+      .join('\n');
+  expect(screen(24)).toContain('Traffic charges are not in the bill');
+  expect(screen(12)).toContain('more warnings, including unpriced traffic');
+});
+
+test('a guessed price does not depend on the other nodes', () => {
+  const priceIn = (objects: unknown) =>
+    snapshotOf(objects).nodes.find(({ name }) => name === 'h1')?.pricePerHour;
+  expect(Number(priceIn(BESIDE_AWS))).toBeGreaterThan(0);
+  expect(priceIn(BESIDE_AWS)).toBe(priceIn(list(hetzner('h1', { type: 'cx43' }))));
+});
+
+test.each([
+  ['two clouds', google('b'), 1],
+  ['two zones', aws('b', { labels: { [ZONE]: 'us-east-1b' } }), 0],
+])('one latency for all zones of %s', (_, other, notes) => {
+  const { warnings = [] } = withZoneLatency(snapshotOf(list(aws('a'), other, apps('a b'))), 1000);
+  expect(warnings.filter(isLatencyNote)).toHaveLength(notes);
+});
+
+test.each([
+  ['their labels', {}],
+  ['their zones', { [REGION]: undefined }],
+])('pseudonyms hide regions, and keep them apart by %s', (_, labels) => {
+  const nodes = [
+    aws('a', { labels }),
+    aws('b', { labels: { ...labels, [ZONE]: 'us-east-1b' } }),
+    google('c', { labels }),
+  ];
+  const hidden = anonymized(
+    snapshotOf(list(...nodes, apps('a b c'))),
+    new Pseudonyms({ 'anon-label-000001': 'web' }),
+  );
+  const [a, b, c] = hidden.nodes.map(statedRegion);
+  expect([a === b, a === c]).toEqual([true, false]);
+  expect(JSON.stringify(hidden)).not.toMatch(/us-east|us-central|m5\.|e2-|aws|google/i);
+});
+
+test('nodes with guessed prices stay under their pseudonyms', () => {
+  const pseudonyms = new Pseudonyms();
+  const hidden = anonymized(snapshotOf(BESIDE_AWS), pseudonyms);
+  expect(pseudonyms.reveal(withDefaults(hidden, {}).keep)).toEqual({ nodes: ['h1', 'h2'] });
+  expect(JSON.stringify(hidden)).not.toMatch(/h1|a1|fsn|cx43|aws/i);
+});
