@@ -10,8 +10,11 @@ import { Ledger } from '../../../client/agent/ledger.ts';
 import { publishedFigures } from '../../../client/agent/published.ts';
 import { agentStatus, statusText } from '../../../client/agent/status.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
+import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
+import { apps, aws, google } from '../../kubernetes/clouds.ts';
 import { machine, nodePool, requesting } from '../../kubernetes/machines.ts';
 import { controller, deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
+import { service } from '../../kubernetes/platforms.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-cycle-'));
@@ -442,4 +445,48 @@ test.each([
     emptied: 'karpenter',
   });
   expect(Boolean(due)).toBe(isDue);
+});
+
+describe('in a cluster that spans regions', () => {
+  const balancer = service('front', { type: 'LoadBalancer' });
+  const prices = { nodePrices: { a1: 3, a2: 4, g1: 1 } };
+  const run = (objects: object[], mode = 'automatic', more = {}) =>
+    cycle([...google('g1'), ...apps('a1 g1'), ...objects], { surplusFor: '0s', adopt: true }, {}, mode, {
+      prices,
+      planning: { reserve: 'none' },
+      ...more,
+    });
+  const second = [...aws('a2'), ...apps('a2')];
+  const labelled = (key: string) => aws('a1', { labels: { [key]: '' } });
+
+  test.each([
+    ['a load balancer keeps the cheapest worker', [...aws('a1'), balancer], ['a2']],
+    ['another Service keeps none', [...aws('a1'), service('front')], ['a1', 'a2']],
+    [
+      'a node that takes no traffic is no worker',
+      [...labelled('node.kubernetes.io/exclude-from-external-load-balancers'), balancer],
+      ['a1'],
+    ],
+    [
+      'the control plane is no worker',
+      [...labelled('node-role.kubernetes.io/control-plane'), balancer],
+      undefined,
+    ],
+  ])('%s', async (_, objects, removed) => {
+    const { due } = await run([...second, ...objects]);
+    expect(due && nodesToRemove(due.plan).sort()).toEqual(removed);
+  });
+
+  test('the request for a service keeps the workers too', async () => {
+    vi.stubEnv('RESTOW_API_KEY', 'key');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { due } = await run([...aws('a1'), ...second, balancer], 'approve', {
+      service: { url: 'http://localhost:1', deployment: 'shop' },
+    });
+    expect(due?.request.options.keep?.nodes).toEqual(['a1', 'g1']);
+  });
+
+  test('the status names the kept workers', async () => {
+    expect((await run([...aws('a1'), balancer])).text).toMatch(/NothingToSave.*may need a1 in us-east-1/);
+  });
 });
