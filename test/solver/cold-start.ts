@@ -17,3 +17,11 @@ export async function solveCold(
   const run = await runStrategy(prepared.problem, ilp, prepared.resolved.workLimit, engine);
   return checked(snapshot, prepared.resolved, ilp, draft(prepared, run));
 }
+
+/** The faults that the solver caught itself. It answers despite them, so the plan's figures do not show them. */
+export function faultsOf({ plan, rejected }: Solution): string[] {
+  return [
+    ...rejected.map(({ message }) => `rejected: ${message}`),
+    ...plan.warnings.filter(({ code }) => code === 'engine-failed').map(({ message }) => message),
+  ];
+}

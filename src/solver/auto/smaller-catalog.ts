@@ -48,13 +48,14 @@ async function chooseNodes(given: Problem, engine: Engine, workLimit: number): P
   // A step ends early before a long call of HiGHS.
   for (; !found.done && work < units; work += found.work)
     found = await pipeline.step(problem, found.state, units - work, engine, units);
-  const { best, bounds } = found;
+  const { best, bounds, engineFailed } = found;
   const trivial = trivialBounds(problem);
   return {
     ...{ state: NO_STATE, best: EMPTY_SCHEDULE, done: false, proved: false, binding: [], work },
     // A named strategy's bounds must also hold without the reserve and the room for pending pods.
     bounds: problem.reserve || problem.room ? trivial : trivial.with(0, bounds[0]),
     chosen: [...new Set(Array.from(rowsOf(best), ([, target]) => target))],
+    ...(engineFailed !== undefined && { engineFailed }),
   };
 }
 
