@@ -2,6 +2,7 @@ import type { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Engine } from '../../src/solver/highs.ts';
 import { withBill } from '../generate/bill.ts';
+import { withRealMoney } from '../generate/money.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { reachable } from './brute-force.ts';
 import {
@@ -57,4 +58,17 @@ export async function compareBill(i: number, engine: Engine): Promise<Comparison
     billed: Number(JSON.stringify(best.path) !== JSON.stringify(byPrice.path)),
     faults: [...faults, ...misstated],
   };
+}
+
+/** Instances with the prices and commitments of `withRealMoney` have these numbers. */
+export const FIRST_MONEY = 300_000;
+
+/** With twelve decimals, the tolerances of HiGHS prevent a proof. So every claim must only be true. */
+export async function compareMoney(i: number, engine: Engine): Promise<Comparison> {
+  const snapshot = withRealMoney(i % 5 < 2 ? tinySnapshot(i) : tightSnapshot(i), i);
+  const options: Options = i % 4 === 0 ? { objective: { kind: 'lexicographic' } } : {};
+  const best = bestReached(snapshot, options, reachable(snapshot, 'slots', options));
+  const request = { snapshot, options, best: levels(snapshot, options, best) };
+  const faults = await answerFaults(i, request, { proving: [], others: ['auto', 'ilp', 'search'] }, engine);
+  return { ...NOTHING_COMPARED, questions: 1, moving: Number(best.moves > 0), faults };
 }
