@@ -1,6 +1,7 @@
 /** Runs a strategy step by step, until it is done or reaches the work limit. */
 import type { Problem, Schedule } from '../model/problem.ts';
 import type { BalanceState } from './balance/balance.ts';
+import { retraction } from './false-bounds.ts';
 import { type Engine, Interrupted } from './highs.ts';
 import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
 import { boundsWithFinalRules, isPreferred, scoreOf, withinFinalRules, withinReserve } from './objective.ts';
@@ -26,7 +27,7 @@ export interface Run extends LimitedRun {
 export interface Ended extends Outcome {
   /** Set when the caller ended the run before its limit. */
   isInterrupted?: true;
-  /** The message from HiGHS, if it failed and the strategy went on without it. */
+  /** The message from HiGHS, if it failed and the strategy went on without it, or `FALSE_BOUND`. */
   engineFailed?: string;
 }
 
@@ -89,7 +90,8 @@ export async function nextStep(
   };
   if (strategy.breaksRules || makesRoom) return stepOn(problem, before?.state, units);
   const run = await limitedStep(problem, before, units, stepOn);
-  return { ...run, proved: run.proved && provesOwnCost(problem, strategy, run.best) };
+  const proved = run.proved && provesOwnCost(problem, strategy, run.best);
+  return { ...run, proved, ...retraction(problem, run.best, run.bounds) };
 }
 
 /** Bounds on the bill prove nothing about the cost that a policy minimizes. */

@@ -13,7 +13,7 @@ import { withNodeRules } from '../generate/node-rules.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { type Reached, reachable } from './brute-force.ts';
 import { tightSnapshot } from './brute-force-tight.ts';
-import { solveCold } from './cold-start.ts';
+import { faultsOf, solveCold } from './cold-start.ts';
 
 /** Compares the strategy `ilp` with brute force, alone and through `solve`. */
 
@@ -126,7 +126,7 @@ export async function compare(i: number, questions: Options[], engine: Engine): 
       const { plan, rejected } = await solveCold(snapshot, options, engine, 'test');
       if (latencyIn === 'slots' && at === 0 && plan.inherited.length > 0) result.inherited++;
       const faults = [
-        ...rejected.map(({ message }) => `rejected: ${message}`),
+        ...faultsOf({ plan, rejected }),
         ...planFaults(plan, levels(snapshot, options, best)),
         // A strategy leaves out the price that no plan can change.
         ...(await stepFaults(snapshot, options, { ...best, price: best.price - idle }, engine)),
@@ -276,7 +276,7 @@ export async function answerFaults(
     const { plan, rejected } = await solveCold(snapshot, asked, engine, 'test');
     see?.(strategy, plan);
     const faults = [
-      ...rejected.map(({ message }) => `rejected: ${message}`),
+      ...faultsOf({ plan, rejected }),
       ...(proving.includes(strategy) ? planFaults(plan, best) : refuted(plan, best)),
     ];
     all.push(...faults.map((fault) => `instance ${i} ${JSON.stringify(asked)}: ${fault}`));

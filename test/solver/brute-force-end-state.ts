@@ -8,7 +8,7 @@ import type { Engine } from '../../src/solver/highs.ts';
 import { allFeatures, type Request } from '../generate/all-features.ts';
 import { reachable } from './brute-force.ts';
 import { type Comparison, NOTHING_COMPARED } from './brute-force-compare.ts';
-import { solveCold } from './cold-start.ts';
+import { faultsOf, solveCold } from './cold-start.ts';
 import { invoice } from './invoice.ts';
 
 /** Instances that mix all features have these numbers. */
@@ -46,11 +46,7 @@ export async function compareEndState(i: number, engine: Engine): Promise<Compar
       'test',
     );
     judge ??= new Judge(request, plan);
-    const found = [
-      ...rejected.map(({ message }) => message),
-      ...billFaults(request, plan),
-      ...judge.faults(plan),
-    ];
+    const found = [...faultsOf({ plan, rejected }), ...billFaults(request, plan), ...judge.faults(plan)];
     faults.push(...found.map((fault) => `instance ${i}, ${strategy}: ${fault}`));
     if (strategy !== 'auto') continue;
     seen.moving = Number(plan.slots.length > 0);

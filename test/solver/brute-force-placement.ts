@@ -19,6 +19,7 @@ import type { Request } from '../generate/all-features.ts';
 import { locatedRequest } from '../generate/located.ts';
 import { reachable } from './brute-force.ts';
 import { type Comparison, NOTHING_COMPARED } from './brute-force-compare.ts';
+import { faultsOf } from './cold-start.ts';
 
 /** Instances for the phase `placement` have these numbers. */
 export const FIRST_PLACEMENT = 200_000;
@@ -61,8 +62,7 @@ export async function judgePlacement(
   if (!model) return NOTHING_COMPARED;
   const run = await runStrategy(problem, placementAlone, resolved.workLimit, engine);
   const { plan, rejected } = checked(snapshot, resolved, placementAlone, draft(prepared, run));
-  const faults = rejected.map(({ message }) => `rejected: ${message}`);
-  if (run.engineFailed) faults.push(run.engineFailed);
+  const faults = faultsOf({ plan, rejected });
 
   const check = prepareCheck(snapshot, resolved);
   const [best] = [plan.slots, ...(await validPlans())]

@@ -1,7 +1,8 @@
 /** The phase `placement`: HiGHS solves `PlacementModel` for a bound, and packing starts from its solution. */
+import { FALSE_BOUND } from '../false-bounds.ts';
 import { provenValue } from '../ilp/attempt.ts';
 import { limitsOf, withWorkPerCall, workOf } from '../ilp/work.ts';
-import { evaluate, levelsOf } from '../levels.ts';
+import { evaluate, isRefuted, levelsOf } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Context, StageEnd } from './context.ts';
@@ -39,11 +40,14 @@ export async function* placementStage(
   if (status === 'failed') state.engineFailed = message ?? status;
   const [staying] = levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE));
   const bound = provenValue({ mip, constant, unit }, result);
-  // A bound above the incumbent is a fault of HiGHS.
-  if (!isFixed && bound <= known) raiseBounds(state, [Math.min(bound, staying)]);
+  if (!isFixed) {
+    // `infeasible` states a bound above the cutoff.
+    if (status === 'infeasible' || isRefuted([known], [bound])) state.engineFailed = FALSE_BOUND;
+    else raiseBounds(state, [Math.min(bound, staying)]);
+    state.isPlacementHard = status !== 'optimal';
+  }
   const value = Math.round(constant + unit * (objective ?? Infinity));
   if (values && (value < best || !state.placement))
     state.placement = { ...model.placementAt(values), value, packings: 0 };
-  if (!isFixed) state.isPlacementHard = status !== 'optimal';
   return { isLast: true, work: Math.max(0, workOf(mip, result) - expected) };
 }

@@ -12,7 +12,8 @@ import { billOf, moneyText, penaltiesIn, unmetIn } from './money.ts';
  * So if B is the solvers' bound, every plan leaves at least (B − M + 1) / M demands unmet. If this plan leaves d,
  * every plan that leaves no more costs at least K + B − d M. The penalties of missed latency limits are
  * subtracted likewise, but have no level, because released checkers recompute the levels.
- * @param bounds in money units or counts. They are rounded up, because values are integers, and capped at the value.
+ * @param bounds in money units or counts. They are rounded up, because values are integers. They are capped at the
+ * value, which rounding, a level after a gap, or a baseline's broken rule may put below them (`isRefuted`).
  */
 export function levelClaims(problem: Problem, score: Score, bounds: readonly number[]): Level[] {
   const claims = score.faults
