@@ -9,9 +9,10 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { parseArgs } from 'node:util';
+import { isDeepStrictEqual, parseArgs } from 'node:util';
 import * as restow from '../client/library.ts';
 import { defaultAlpha } from '../src/model/options.ts';
+import { sum } from '../src/solver/sum.ts';
 import { multiCloud } from '../test/generate/multi-cloud.ts';
 import { median, printRow, stopwatch } from './fleets/measure.ts';
 import { python } from './others/venv.ts';
@@ -33,6 +34,7 @@ interface Result {
   readonly value: number;
   readonly bound: number;
   readonly seconds: number;
+  readonly slots: restow.PlanClaim['slots'];
   /** The objective at each of the work limits. */
   readonly limited: readonly number[];
 }
@@ -54,7 +56,7 @@ async function ofRestow(library: typeof restow, snapshot: restow.Snapshot): Prom
     const isKnown = workLimit < plan.work ? limited.at(-1) === value : plan.status === 'optimal';
     limited.push(isKnown ? value : checkedValue(snapshot, await library.plan(snapshot, { workLimit })));
   }
-  return { value, bound: Number(plan.objective.levels[0].bound), seconds, limited };
+  return { value, bound: Number(plan.objective.levels[0].bound), seconds, slots: plan.slots, limited };
 }
 
 function ofCpSat(snapshot: restow.Snapshot): Result {
@@ -62,7 +64,7 @@ function ofCpSat(snapshot: restow.Snapshot): Result {
   const script = join(import.meta.dirname, 'multi-cloud/cpsat.py');
   const output = execFileSync(python(), [script], { input: JSON.stringify(request), encoding: 'utf8' });
   const { slots, bound, seconds } = JSON.parse(output);
-  return { value: checkedValue(snapshot, { slots }), bound, seconds, limited: [] };
+  return { value: checkedValue(snapshot, { slots }), bound, seconds, slots, limited: [] };
 }
 
 const solvers = new Map<string, (snapshot: restow.Snapshot) => Result | Promise<Result>>();
@@ -82,6 +84,9 @@ const inputs: [string, restow.Snapshot][] =
 
 const percent = (share: number): string => `${(100 * share).toFixed(2)}%`;
 const gapOf = ({ value, bound }: Result): number => 1 - bound / value;
+
+// Two checkouts share the compiled code of HiGHS. Without this plan, the first would pay for both.
+if (values.baseline) for (const solve of solvers.values().take(2)) await solve(multiCloud(0, 9));
 
 /** [input][solver] */
 const rows: Result[][] = [];
@@ -109,7 +114,9 @@ printRow(
   'Worst gap',
   'Median CPU s',
   'Longest',
+  'Total',
   'Fastest on',
+  'Same moves as Restow',
 );
 for (const [at, name] of names.entries()) {
   const gaps = rows.map((row) => gapOf(row[at]));
@@ -120,7 +127,9 @@ for (const [at, name] of names.entries()) {
     ...[median(gaps), Math.max(...gaps)].map(percent),
     median(times),
     Math.max(...times),
+    sum(times),
     rows.filter((row) => row.every(({ seconds }) => seconds >= row[at].seconds)).length,
+    rows.filter((row) => isDeepStrictEqual(row[0].slots, row[at].slots)).length,
   );
 }
 
