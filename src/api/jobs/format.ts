@@ -80,7 +80,7 @@ export const JobMetadata = z
       .enum(JOB_REASONS)
       .optional()
       .describe(
-        'Why the job ended early. `asked`: a client stopped it. `time-limit`: its `timeLimit` passed. `search-died`: a step repeatedly exceeded the memory or time limit.',
+        'Why the job ended early. `asked`: a client stopped it. `time-limit`: its `timeLimit` passed, or was too short for the next step. `search-died`: a step repeatedly exceeded the memory or time limit.',
       ),
     planId: z.string().optional().describe('ID of the final plan, for `GET /v1/plans/{id}`.'),
     deployment: z.string().optional().describe("Name of the job's deployment."),
