@@ -14,24 +14,26 @@ const { values } = readFlags(process.argv.slice(2), {
       ...[9104, 55117, 72302, 72303, 72305, 72306, 72307].map((seed) => `agent:500:${seed}`),
     ].join(),
   },
+  // Computing takes no simulated time, so a seed gives the same run on every machine.
+  'free-cpu': { type: 'boolean' },
   verbose: { type: 'boolean' },
 });
 const cases = values.cases.split(',');
 
 if (cases.length > 1) {
+  const switches = (['free-cpu', 'verbose'] as const).flatMap((flag) => (values[flag] ? `--${flag}` : []));
   // Each case has a process of its own, so that its peak memory is its own.
   for (const each of cases)
-    execFileSync(
-      process.execPath,
-      [import.meta.filename, '--cases', each, ...(values.verbose ? ['--verbose'] : [])],
-      { stdio: 'inherit' },
-    );
+    execFileSync(process.execPath, [import.meta.filename, '--cases', each, ...switches], {
+      stdio: 'inherit',
+    });
 } else {
   const [name, nodes, seed] = cases[0].split(':');
   const part = oneOf('cases', name, ['apply', 'agent', 'batch', 'stops'] as const);
   const shape = {
     nodes: Number(nodes),
     seed: Number(seed),
+    isCharged: !values['free-cpu'],
     log: values.verbose ? console.log : () => undefined,
   };
   const figures = await (part === 'batch'

@@ -13,6 +13,11 @@ export class ModelTime {
     return this.#seconds + (this.#depth > 0 ? threadSeconds() - this.#enteredAt : 0);
   }
 
+  /** The rest of this thread's CPU time. */
+  get otherSeconds(): number {
+    return (this.#depth > 0 ? this.#enteredAt : threadSeconds()) - this.#seconds;
+  }
+
   /** Counts the synchronous part of these methods. */
   count<Target extends object>(target: Target, ...names: (keyof Target)[]): void {
     for (const name of names) {

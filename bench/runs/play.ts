@@ -1,6 +1,7 @@
 /** Plays the cases of `bench/runs.ts` with the real commands and agent, on the model of the suite `weeks`. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { agentElection } from '../../client/agent/election.ts';
 import { Kube } from '../../client/cluster/kube.ts';
 import { watchCluster } from '../../client/cluster/watch-cache.ts';
 import { apply } from '../../client/commands/apply.ts';
@@ -19,14 +20,18 @@ import { Client } from '../../test/weeks/runs/client.ts';
 import { keepsPoolBudget } from '../../test/weeks/runs/pace.ts';
 import { journalSlots } from '../../test/weeks/runs/state.ts';
 import { stopwatch } from '../fleets/measure.ts';
+import { ComputingTime } from './computing-time.ts';
 import { ModelTime } from './model-time.ts';
+import { watchPeaks } from './peaks.ts';
 
 const BROKEN_SHARE = 1 / 200;
-const LONGEST_RUN_MIN = 180;
+const LONGEST_RUN_MIN = 300;
 
 interface Shape {
   readonly nodes: number;
   readonly seed: number;
+  /** Whether Restow's computing takes simulated time. */
+  readonly isCharged?: boolean;
   readonly log: (line: string) => void;
 }
 
@@ -36,7 +41,7 @@ type Measure = () => () => Figures;
 
 function withFleet(
   { nodes, seed, log }: Shape,
-  play: (fleet: Fleet, measure: Measure) => Promise<Figures>,
+  play: (fleet: Fleet, measure: Measure, model: ModelTime) => Promise<Figures>,
 ): Promise<Figures> {
   return Site.play({ prices: {} }, async (site) => {
     const { cluster, store, lines } = site;
@@ -53,25 +58,31 @@ function withFleet(
     };
     const pods = cluster.pods.length;
     await site.wait(5);
-    return play(fleet, () => {
-      const [cpu, { seconds }, { requests, bytes }, { now }, lists] = [
-        stopwatch(),
-        model,
-        wire,
-        clock,
-        wire.lists('pods'),
-      ];
-      return () => ({
-        pods,
-        minutes: (clock.now - now) / MINUTE,
-        requests: wire.requests - requests,
-        MB: (wire.bytes - bytes) / 1e6,
-        podLists: wire.lists('pods') - lists,
-        cpuS: cpu() - (model.seconds - seconds),
-        modelCpuS: model.seconds - seconds,
-        peakMiB: process.resourceUsage().maxRSS / 1024,
-      });
-    });
+    const modelMiB = process.memoryUsage.rss() / 2 ** 20;
+    return play(
+      fleet,
+      () => {
+        const [cpu, { seconds }, { requests, bytes }, { now }, lists] = [
+          stopwatch(),
+          model,
+          wire,
+          clock,
+          wire.lists('pods'),
+        ];
+        return () => ({
+          pods,
+          minutes: (clock.now - now) / MINUTE,
+          requests: wire.requests - requests,
+          MB: (wire.bytes - bytes) / 1e6,
+          podLists: wire.lists('pods') - lists,
+          cpuS: cpu() - (model.seconds - seconds),
+          modelCpuS: model.seconds - seconds,
+          peakMiB: process.resourceUsage().maxRSS / 1024,
+          modelMiB,
+        });
+      },
+      model,
+    );
   });
 }
 
@@ -82,7 +93,7 @@ async function savePlan({ site, file }: Scene): Promise<Plan> {
 
 /** Measures from the journal's creation until the run ends or pauses. */
 export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figures> {
-  return withFleet(shape, async (fleet, measure) => {
+  return withFleet(shape, async (fleet, measure, model) => {
     const { scene, history, deployments } = fleet;
     const { site } = scene;
     const draws = random(shape.seed + 1);
@@ -90,7 +101,18 @@ export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figur
       fleet.broken.set(name, 'ImagePullBackOff');
     keepChanging(fleet, draws);
     let begun: { planned: string[]; blocked: string[]; read: () => Figures } | undefined;
+    const peaks = watchPeaks(site);
+    let computing: ComputingTime | undefined;
+    const usage = (): Figures => ({
+      ...begun?.read(),
+      ...peaks(),
+      ...(computing && { longestBlockS: computing.longestBlockMs / 1000 }),
+    });
     history.onEntry = ({ is }) => {
+      if (is === 'batch')
+        shape.log(
+          `Batch: ${JSON.stringify({ removed: fleet.removed.length, ...usage() }, (_, value) => (typeof value === 'number' ? Math.round(value) : value))}`,
+        );
       if (is === 'run')
         begun ??= {
           planned: journalSlots(scene).flatMap(({ emptied }) => emptied),
@@ -100,16 +122,22 @@ export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figur
     };
     if (by === 'apply') {
       await savePlan(scene);
+      if (shape.isCharged) computing = new ComputingTime(site, model);
       await new Client(site, apply, scene.file, '--yes', '--emptied=karpenter').end(60 * LONGEST_RUN_MIN);
     } else {
       // The run's own client finds the agent's cache by the cluster's title.
       const { title } = new Kube({ kubeconfig: site.agent.kubeconfig });
       watchCluster(Object.assign(site.store, { title }).kube, new AbortController().signal, shape.log);
       await site.startAgent({ emptied: 'karpenter' }, { ...policyBeside('karpenter'), workLimit: undefined });
+      if (shape.isCharged) computing = new ComputingTime(site, model);
+      // The agent is at work already. The gaps between these renewals show whether a standby could depose it.
+      void agentElection(site.store.kube).serve(new AbortController().signal, shape.log, () =>
+        Promise.resolve(),
+      );
       await site.wait(LONGEST_RUN_MIN, () => begun && !site.hasRun);
     }
-    const { planned, blocked, read } = begun ?? assert.fail('no run began');
-    const [used, { removed }] = [read(), fleet];
+    const { planned, blocked } = begun ?? assert.fail('no run began');
+    const [used, { removed }] = [usage(), fleet];
     const free = planned.filter((node) => !blocked.includes(node));
     return {
       planned: planned.length,

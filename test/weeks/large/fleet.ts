@@ -5,6 +5,7 @@ import { isUp } from '../cluster.ts';
 import type { Site } from '../marks/site.ts';
 import { type App, drawApps } from '../ordinary/apps.ts';
 import { GROUPS } from '../ordinary/draw.ts';
+import { REAL_NAMES, workloadName } from '../ordinary/names.ts';
 import { KARPENTER_POOL, NAMESPACE, nodePoolWith } from '../ordinary/objects.ts';
 import { evictable, type MachineType, ZONES } from '../ordinary/placement.ts';
 import { Scene } from '../rules/scene.ts';
@@ -31,10 +32,12 @@ export async function populate(site: Site, nodes: number, seed: number): Promise
   const { cluster, store } = site;
   const draws = random(seed);
   const traits: Record<string, Traits> = {};
+  store.names = REAL_NAMES;
   for (const drawn of draws.shuffled(drawApps(draws, FILL * nodes * MACHINE.type.cpu, STATEFUL_PERCENT))) {
-    const { name, kind, isCrashing } = drawn;
+    const { kind, isCrashing } = drawn;
     if (isCrashing) continue;
-    cluster.apps.set(name, { ...drawn, env: ENV, stop: draws.pick(USUAL_STOPS) });
+    const name = workloadName(`${seed} ${drawn.name}`, cluster.apps);
+    cluster.apps.set(name, { ...drawn, name, names: REAL_NAMES, env: ENV, stop: draws.pick(USUAL_STOPS) });
     traits[name] = { pullS: draws.pick([5, 5, 10, 30]), startS: draws.pick([5, 10, 20, 20, 45, 90]) };
     const spec = { selector: { app: name }, ports: [{ port: 80 }] };
     if (kind === 'Deployment')

@@ -1,6 +1,7 @@
 import { ApiError } from '../../../client/cluster/api-error.ts';
 import type { WatchEvent } from '../../../client/cluster/kube.ts';
 import type { MemoryKube } from '../../client/memory-kube.ts';
+import { clock } from '../agent.ts';
 
 const METHODS = ['get', 'create', 'patch', 'replace', 'delete'] as const;
 /** An API server sends a bookmark every minute, and two seconds before a watch ends. */
@@ -26,6 +27,8 @@ export class Wire {
       const send = store[method].bind(store) as (path: string, body?: unknown) => Promise<unknown>;
       Reflect.set(store, method, async (path: string, body: unknown) => {
         this.requests++;
+        const turn = clock.nextTurn();
+        if (turn) await turn;
         return this.#deliver(await (method === 'get' ? this.#read(path, send) : send(path, body)));
       });
     }

@@ -41,7 +41,7 @@ function stopped(
 }
 
 /** Starts the service and an agent, and approves its first plan. @returns the plan's path */
-async function approve(site: Site, policy: object = {}): Promise<string> {
+export async function approve(site: Site, policy: object = {}): Promise<string> {
   new SimulatedService(() => []);
   await site.startAgent({ ...APPROVE_MODE, emptied: 'karpenter' }, { ...POLICY, nodesPerSlot: 1, ...policy });
   await site.until(/^Requested/);
@@ -50,7 +50,7 @@ async function approve(site: Site, policy: object = {}): Promise<string> {
   return path;
 }
 
-const STOPS: Record<string, (site: Site, plan: string) => unknown> = {
+export const STOPS: Record<string, (site: Site, plan: string) => unknown> = {
   'a pause': (site) => site.run(pause),
   'the stop switch': (site) => setStopSwitch(site, true),
   'a rejection': (_, plan) => ask('POST', `${plan}/reject`),
