@@ -18,6 +18,16 @@ interface Pace {
   /** The maximum number of nodes that a batch moves pods off. */
   readonly sources?: number | undefined;
   readonly services?: Services;
+  /** False for a move that conflicts with no other, which spares comparing it with each. */
+  readonly mayConflict?: (move: Move) => boolean;
+}
+
+interface OpenBatch {
+  readonly moves: Move[];
+  readonly from: Set<string>;
+  /** The number of moves by controller, and by target node. */
+  readonly surged: Map<string, number>;
+  readonly arrivals: Map<string, number>;
 }
 
 /**
@@ -31,9 +41,9 @@ export function batchesOf(
   collected: Collected,
   size = Number.POSITIVE_INFINITY,
   conflict: (a: Move, b: Move) => boolean = () => false,
-  { sources = Number.POSITIVE_INFINITY, services = [] }: Pace = {},
+  { sources = Number.POSITIVE_INFINITY, services = [], mayConflict = () => true }: Pace = {},
 ): Move[][] {
-  const batches: { moves: Move[]; surged: Map<string, number>; from: Set<string> }[] = [];
+  const batches: OpenBatch[] = [];
   const local =
     services === 'unknown' ? [] : services.filter(({ spec }) => spec?.externalTrafficPolicy === 'Local');
   for (const move of moves) {
@@ -49,15 +59,16 @@ export function batchesOf(
         each.moves.length < size &&
         (each.surged.get(owner) ?? 0) < limit &&
         (each.from.has(move.from) || each.from.size < Math.max(1, sources)) &&
-        each.moves.filter(({ to }) => to === move.to).length < ARRIVALS_PER_NODE &&
-        !each.moves.some((other) => conflict(move, other)),
+        (each.arrivals.get(move.to) ?? 0) < ARRIVALS_PER_NODE &&
+        !(mayConflict(move) && each.moves.some((other) => conflict(move, other))),
     );
     if (batch === undefined) {
-      batch = { moves: [], surged: new Map(), from: new Set() };
+      batch = { moves: [], surged: new Map(), arrivals: new Map(), from: new Set() };
       batches.push(batch);
     }
     batch.moves.push(move);
     batch.from.add(move.from);
+    batch.arrivals.set(move.to, (batch.arrivals.get(move.to) ?? 0) + 1);
     batch.surged.set(owner, (batch.surged.get(owner) ?? 0) + 1);
   }
   return batches.map((batch) => batch.moves);
