@@ -47,7 +47,7 @@ const calling = (from: string) => ({ calls: [{ from, to: 'shop/db', stress: '5M'
 const SAVINGS_PLAN = { spendPerHour: 0.14, discountPercent: 27 };
 
 /** The cheapest plan parts `api` from its database. */
-export function egress(stress: string, measured = 'gcp-belgium'): Json {
+function egress(stress: string, measured = 'gcp-belgium'): Json {
   const allocatable = { cpu: 4 };
   return {
     nodes: [
@@ -212,6 +212,10 @@ export const TWO_CLOUD_CASES: Record<string, CloudCase> = {
       expect(causes(report).slice(0, 3)).toEqual(['last-region-node', 'added-traffic', 'regional-prices']);
       expect(said(report)).toMatch(/us-east-1 loses its last worker.*--keep a1/);
     },
+  },
+  'a cordoned node can be the last worker': {
+    objects: list(aws('a1', { spec: { unschedulable: true } }), google('g1'), apps('a1 g1')),
+    verify: (report) => expect(causes(report)).toContain('last-region-node'),
   },
   'a drained region needs neither warning': {
     objects: TWO_CLOUDS,

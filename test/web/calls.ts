@@ -80,6 +80,25 @@ const offerAt = (width: number) => async (page: Page) => {
 };
 
 export const calls: Cases = {
+  'unpriced traffic shows without a click': async (page) => {
+    const nodes = ['aws-ireland', 'aws-ireland', 'gcp-belgium'].map((location, i) => ({
+      name: `n${i}`,
+      location,
+      pricePerHour: 3 - i,
+      allocatable: { cpu: 4 },
+    }));
+    const workloads = Object.entries({ db: 3.5, api: 1, batch: 2 }).map(([name, cpu], i) => ({
+      name,
+      requests: { cpu },
+      replicas: { [`n${i}`]: 1 },
+      movable: name === 'api',
+    }));
+    await choose(
+      page,
+      saved('egress.json', { nodes, workloads, calls: [{ from: 'api', to: 'db', stress: '2M' }] }),
+    );
+    await page.locator('.risks').getByText('adds 10512 GB a month').waitFor();
+  },
   'calls: a dump with a network file, and its offer, on a desktop': offerAt(1280),
   'calls: a dump with a network file, and its offer, on a phone': offerAt(375),
 
