@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { validatePlan } from '../../../client/agent/validate-plan.ts';
 import { collectedFrom } from '../../../client/cluster/collect.ts';
 import { read } from '../../../client/cluster/source.ts';
@@ -65,6 +65,19 @@ test('a newcomer moves too', async () => {
     'web-0 b',
     'web-1 b',
   ]);
+});
+
+test('timers fire during a repair whose searches are slow', async () => {
+  const [renew, { plan: search }] = [vi.fn(), embedded];
+  using now = vi.spyOn(performance, 'now').mockReturnValue(0);
+  using _ = vi.spyOn(embedded, 'plan').mockImplementation(async (request) => {
+    const found = await search(request);
+    now.mockReturnValue(performance.now() + 5000);
+    setTimeout(renew);
+    return found;
+  });
+  await repaired([...WEB, ...deployment('new', ['a'])]);
+  expect(renew).toHaveBeenCalled();
 });
 
 test('approved moves keep their targets, and a newcomer joins their slot', async () => {
