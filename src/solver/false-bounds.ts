@@ -1,6 +1,6 @@
-/** A bound that a valid plan refutes is a fault. Nothing shows which part of the search made it, so no bound is kept. */
+/** A bound that a valid plan refutes is a fault. Nothing shows which part of the search made it, so only trivial bounds stay. */
 import type { Problem, Schedule } from '../model/problem.ts';
-import { isRefuted, levelsOf, trivialBounds } from './levels.ts';
+import { isProved, isRefuted, levelsOf, trivialBounds } from './levels.ts';
 import { scoreOf } from './objective.ts';
 
 /** The value of `engineFailed` after such a fault. */
@@ -8,7 +8,7 @@ export const FALSE_BOUND = 'a lower bound was above the value of a valid plan';
 
 interface Retraction {
   readonly bounds: number[];
-  readonly proved: false;
+  readonly proved: boolean;
   readonly engineFailed: string;
 }
 
@@ -22,7 +22,10 @@ export function retraction(
   bounds: readonly number[],
 ): Retraction | undefined {
   // The goal `makeRoom` has levels and proofs of its own.
-  if (problem.room?.isGoal || !isRefuted(levelsOf(problem, scoreOf(problem, schedule)), bounds))
-    return undefined;
-  return { bounds: trivialBounds(problem), proved: false, engineFailed: FALSE_BOUND };
+  if (problem.room?.isGoal) return undefined;
+  const values = levelsOf(problem, scoreOf(problem, schedule));
+  if (!isRefuted(values, bounds)) return undefined;
+  const trivial = trivialBounds(problem);
+  const left = isRefuted(values, trivial) ? values.map(() => 0) : trivial;
+  return { bounds: left, proved: isProved(values, left), engineFailed: FALSE_BOUND };
 }

@@ -89,9 +89,9 @@ export async function nextStep(
     };
   };
   if (strategy.breaksRules || makesRoom) return stepOn(problem, before?.state, units);
-  const run = await limitedStep(problem, before, units, stepOn);
-  const proved = run.proved && provesOwnCost(problem, strategy, run.best);
-  return { ...run, proved, ...retraction(problem, run.best, run.bounds) };
+  const stepped = await limitedStep(problem, before, units, stepOn);
+  const run = { ...stepped, ...retraction(problem, stepped.best, stepped.bounds) };
+  return { ...run, proved: run.proved && provesOwnCost(problem, strategy, run.best) };
 }
 
 /** Bounds on the bill prove nothing about the cost that a policy minimizes. */

@@ -1,9 +1,10 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { loadHighs } from '../../server/highs.ts';
 import { readQuestion } from '../../src/model/read-question.ts';
 import { createEngine } from '../../src/solver/highs.ts';
 import { isRepeatable, solve } from '../../src/solver/solve.ts';
 import { faultsOf } from './cold-start.ts';
+import { mipOf, roomy } from './engine-suite.ts';
 import rupiah from './money/rupiah.json' with { type: 'json' };
 
 function spin() {
@@ -31,3 +32,13 @@ test.each(['auto', 'ilp'])(
     expect(isRepeatable(await solve(snapshot, options, engine, 'test'))).toBe(true);
   },
 );
+
+test('a call whose process was suspended is made again', async () => {
+  const sleep = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  const load = vi.fn(loadHighs).mockImplementationOnce(async () => {
+    const { withTimeout } = await loadHighs();
+    return { withTimeout: () => withTimeout(500, sleep) };
+  });
+  const result = await createEngine(load).solve(mipOf([-1], []), { ...roomy, stuckAfterMs: 60_000 });
+  expect([result.status, load.mock.calls.length]).toEqual(['optimal', 2]);
+});

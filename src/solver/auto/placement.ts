@@ -41,8 +41,7 @@ export async function* placementStage(
   const [staying] = levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE));
   const bound = provenValue({ mip, constant, unit }, result);
   if (!isFixed) {
-    // `infeasible` states a bound above the cutoff.
-    if (status === 'infeasible' || isRefuted([known], [bound])) state.engineFailed = FALSE_BOUND;
+    if (isRefuted([known], [bound])) state.engineFailed = FALSE_BOUND;
     else raiseBounds(state, [Math.min(bound, staying)]);
     state.isPlacementHard = status !== 'optimal';
   }
