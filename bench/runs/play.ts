@@ -1,7 +1,7 @@
 /** Plays the cases of `bench/runs.ts` with the real commands and agent, on the model of the suite `weeks`. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { agentElection } from '../../client/agent/election.ts';
+import { agentElection } from '../../client/agent/standby.ts';
 import { Kube } from '../../client/cluster/kube.ts';
 import { watchCluster } from '../../client/cluster/watch-cache.ts';
 import { apply } from '../../client/commands/apply.ts';

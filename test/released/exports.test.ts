@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
@@ -9,7 +9,8 @@ const forwarding = forwardingModules();
 
 // Read from the source, because the modules of the Worker do not load in Node.
 function exportsOf(path: string): string[] {
-  const text = forwarding.get(path) ?? readFileSync(path, 'utf8');
+  // No forwarding module is written over a file that has taken its path.
+  const text = (!existsSync(path) && forwarding.get(path)) || readFileSync(path, 'utf8');
   return ts
     .createSourceFile(path, text, {
       languageVersion: ts.ScriptTarget.Latest,

@@ -1,6 +1,6 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { expect, test, vi } from 'vitest';
-import { agentElection } from '../../../client/agent/election.ts';
+import { agentElection } from '../../../client/agent/standby.ts';
 import { collect } from '../../../client/cluster/collect.ts';
 import { Mirror } from '../../../client/cluster/mirror.ts';
 import { Journal } from '../../../client/execute/journal/journal.ts';
@@ -22,14 +22,18 @@ test('a plan is refused beforehand only if it alone exceeds the journal', async 
 });
 
 test.each([
-  [30, false],
-  [51, true],
-])("%i seconds after the leader's last renewal, the standby takes over: %s", async (seconds, wins) => {
-  const { kube } = new MemoryKube();
-  const renewTime = new Date(Date.now() - 1000 * seconds).toISOString();
-  await createLease(kube, 'restow-agent', { holderIdentity: 'leader', renewTime });
-  expect(await agentElection(kube).win()).toBe(wins);
-});
+  [30, 90, false],
+  [51, 90, true],
+  [19, 45, true],
+])(
+  "%i seconds after the leader's last renewal, with clean-up after %i, the standby takes over: %s",
+  async (seconds, abandonAfter, wins) => {
+    const { kube } = new MemoryKube();
+    const renewTime = new Date(Date.now() - 1000 * seconds).toISOString();
+    await createLease(kube, 'restow-agent', { holderIdentity: 'leader', renewTime });
+    expect(await agentElection(kube, abandonAfter).win()).toBe(wins);
+  },
+);
 
 test("a pod's change is looked up once, and reaches only its own listeners", () => {
   const keysOf = vi.fn(({ metadata }: Pod) => [metadata?.name, metadata?.uid]);
