@@ -14,7 +14,7 @@ import type { Plan, PlanClaim } from '../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../model/read-question.ts';
 import { occupiedNodes } from '../model/replicas/placement.ts';
 import { rebind } from '../model/replicas/rebind.ts';
-import { withCrossings } from '../model/scheduling/borders.ts';
+import { withBordersOf, withCrossings } from '../model/scheduling/borders.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
@@ -118,7 +118,7 @@ function requestFor(
   idle: readonly string[] = [],
 ): CheckRequest {
   const { compliance: _, ...snapshot } = withCompliance(
-    underRules(withCrossings(current, plan.slots), carried),
+    underRules(withCrossings(withBordersOf(current, plan.solverVersion), plan.slots), carried),
     carried.rules?.compliance ?? [],
   );
   const options = plan.options && {

@@ -39,6 +39,20 @@ test.each([
     [aws('a'), aws('b', { type: 'k3s', spec: NO_ID }), aws('c', { labels: NOWHERE })],
     'abc',
   ],
+  [
+    'nodes without a type in the zones of Azure',
+    [azure('a', inZone('eastus-1')), azure('b', { type: 'k3s', spec: NO_ID, ...inZone('eastus-2') })],
+    'ab',
+  ],
+  ['a zone in capitals', [aws('a'), aws('b', { type: 'k3s', spec: NO_ID, ...inZone('US-EAST-1B') })], 'ab'],
+  [
+    'a joining node whose flavour has the name of an AWS type',
+    [
+      openStack('a', { type: 'm5.xlarge' }),
+      openStack('b', { type: 'm5.xlarge', spec: NO_ID, labels: NOWHERE }),
+    ],
+    'ab',
+  ],
   ['an own machine beside a large cloud', [aws('a'), hetzner('b'), unlabelled('c')], 'a b c'],
   [
     'a flavour with the name of an AWS type',

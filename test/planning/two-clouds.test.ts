@@ -6,12 +6,14 @@ import { Pseudonyms } from '../../client/anonymous/pseudonyms.ts';
 import { anonymized } from '../../client/anonymous/snapshot.ts';
 import { withZoneLatency } from '../../client/cluster/network.ts';
 import { plan as command } from '../../client/commands/plan.ts';
+import { plan } from '../../client/library.ts';
 import { screenTop } from '../../client/terminal/first-screen.ts';
 import { statedRegion } from '../../src/model/network/regions.ts';
 import { withDefaults } from '../../src/model/options/defaults.ts';
 import { isLatencyNote } from '../../src/network/region-latency.ts';
 import type { Report } from '../../src/planning/report/format.ts';
-import { apps, aws, google, hetzner, REGION } from '../kubernetes/clouds.ts';
+import { stillHolds } from '../../src/rules/later-check.ts';
+import { apps, aws, google, hetzner, REGION, unlabelled } from '../kubernetes/clouds.ts';
 import { ZONE } from '../kubernetes/machines.ts';
 import { list } from '../kubernetes/objects.ts';
 import { prepared } from './advised.ts';
@@ -86,6 +88,7 @@ test('a guessed price does not depend on the other nodes', () => {
 
 test.each([
   ['two clouds', google('b'), 1],
+  ['a joining node', unlabelled('b'), 0],
   ['two zones', aws('b', { labels: { [ZONE]: 'us-east-1b' } }), 0],
 ])('one latency for all zones of %s', (_, other, notes) => {
   const { warnings = [] } = withZoneLatency(snapshotOf(list(aws('a'), other, apps('a b'))), 1000);
@@ -115,4 +118,12 @@ test('nodes with guessed prices stay under their pseudonyms', () => {
   const hidden = anonymized(snapshotOf(BESIDE_AWS), pseudonyms);
   expect(pseudonyms.reveal(withDefaults(hidden, {}).keep)).toEqual({ nodes: ['h1', 'h2'] });
   expect(JSON.stringify(hidden)).not.toMatch(/h1|a1|fsn|cx43|aws/i);
+});
+
+test("an earlier release's plan may keep its reserve beyond a border that it did not know", async () => {
+  const cluster = (labels) => snapshotOf(list(aws('a b'), aws('c d', { labels }), apps('a c', '500m')));
+  const made = await plan(cluster({}), { reserve: { nodeLoss: true }, keep: { nodes: ['a', 'c'] } });
+  const today = cluster({ 'openyurt.io/is-edge-worker': 'true' });
+  expect(stillHolds(today, { ...made, solverVersion: '0.11.0+1' })).toMatchObject({ valid: true });
+  expect(stillHolds(today, made)).toMatchObject({ valid: false });
 });

@@ -113,6 +113,18 @@ export const TWO_CLOUD_CASES: Record<string, CloudCase> = {
     options: { evacuate: { matchExpressions: [{ key: ZONE, operator: 'In', values: ['us-east-1a'] }] } },
     verify: offersOnlyIn('us-east-1b'),
   },
+  'a node that is evacuated for lacking a label is replaced in its zone': {
+    objects: list(
+      aws('a1'),
+      aws('a2', { labels: { 'topology.k8s.aws/zone-id': 'use1-az1' } }),
+      apps('a1 a2', '3'),
+    ),
+    catalog: true,
+    options: {
+      evacuate: { matchExpressions: [{ key: 'topology.k8s.aws/zone-id', operator: 'DoesNotExist' }] },
+    },
+    verify: offersOnlyIn('us-east-1a'),
+  },
   'an evacuated type is replaced in its zone': {
     objects: list(aws('a1'), apps('a1')),
     catalog: true,

@@ -18,14 +18,19 @@ export function bordersOf(workload: Workload): NodeSelectorRequirement[] {
   return requiredTerms(workload)?.[0]?.matchExpressions?.filter(isBorder) ?? [];
 }
 
-export function withoutBorders(snapshot: Snapshot, keys: ReadonlySet<string>): Snapshot {
+/** @param kept the labels of borders that stay */
+export function withoutBorders(
+  snapshot: Snapshot,
+  keys: ReadonlySet<string>,
+  kept: readonly string[] = [],
+): Snapshot {
   if (keys.size === 0) return snapshot;
   const workloads = snapshot.workloads.map((workload): Workload => {
     if (!keys.has(workloadKey(workload)) || bordersOf(workload).length === 0) return workload;
     const { requiredDuringSchedulingIgnoredDuringExecution: _, ...preferred } =
       workload.affinity?.nodeAffinity ?? {};
     const terms = (requiredTerms(workload) ?? []).map(({ matchExpressions = [], matchFields = [] }) => ({
-      matchExpressions: matchExpressions.filter((each) => !isBorder(each)),
+      matchExpressions: matchExpressions.filter((each) => !isBorder(each) || kept.includes(each.key)),
       matchFields,
     }));
     const isFree = terms.some((term) => term.matchExpressions.length + term.matchFields.length === 0);
@@ -35,6 +40,21 @@ export function withoutBorders(snapshot: Snapshot, keys: ReadonlySet<string>): S
     return { ...workload, affinity: { ...workload.affinity, nodeAffinity } };
   });
   return { ...snapshot, workloads };
+}
+
+const BORDERS_BEFORE_012 = [
+  'eks.amazonaws.com/compute-type',
+  'node.kubernetes.io/windows-build',
+  'iam.gke.io/gke-metadata-server-enabled',
+];
+
+/** Only the borders that a plan's version knew. Its reserve may count on room beyond later ones, as the scheduler does. */
+export function withBordersOf(snapshot: Snapshot, solverVersion = ''): Snapshot {
+  if (!/^0\.(\d|1[01])\./.test(solverVersion)) return snapshot;
+  const affected = snapshot.workloads.filter((each) =>
+    bordersOf(each).some(({ key }) => !BORDERS_BEFORE_012.includes(key)),
+  );
+  return withoutBorders(snapshot, new Set(affected.map(workloadKey)), BORDERS_BEFORE_012);
 }
 
 type Arrivals = readonly { readonly workload: string; readonly to: string }[];
