@@ -8,11 +8,7 @@ const { values } = readFlags(process.argv.slice(2), {
   // Each as PART:NODES:SEED.
   cases: {
     type: 'string',
-    default: [
-      ...[72311, 72312, 72313].map((seed) => `apply:50:${seed},agent:50:${seed}`),
-      ...[72301, 72304].map((seed) => `apply:500:${seed}`),
-      ...[9104, 55117, 72302, 72303, 72305, 72306, 72307].map((seed) => `agent:500:${seed}`),
-    ].join(),
+    default: 'agent:50:131211,apply:50:131211,agent:500:131209,apply:500:131210,agent:2000:131208',
   },
   // Computing takes no simulated time, so a seed gives the same run on every machine.
   'free-cpu': { type: 'boolean' },
