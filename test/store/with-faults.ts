@@ -2,13 +2,17 @@ const EXECUTES = new Set<string | symbol>(['all', 'run', 'first', 'raw']);
 
 /** D1 whose executions throw when `fault` says so, either before or after their effect. */
 export function withFaults(real: D1Database, fault: () => 'before' | 'after' | undefined): D1Database {
-  async function run<T>(execute: () => Promise<T>): Promise<T> {
+  return intercepted(real, async (execute) => {
     const fails = fault();
     if (fails === 'before') throw new Error('D1_ERROR: the disk is on fire');
     const result = await execute();
     if (fails) throw new Error('D1_ERROR: the connection is lost');
     return result;
-  }
+  });
+}
+
+/** D1 whose statements and batches are executed through `run`. */
+export function intercepted(real: D1Database, run: <T>(execute: () => Promise<T>) => Promise<T>): D1Database {
   const statement = (original: D1PreparedStatement): D1PreparedStatement =>
     new Proxy(original, {
       get(target, name) {

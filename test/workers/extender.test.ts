@@ -4,6 +4,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 // As the Go types of k8s.io/kube-scheduler 0.36.3 are written, with `nodeCacheCapable` and without.
 import byName from '../kubernetes/extender/by-name.json';
 import byNode from '../kubernetes/extender/by-node.json';
+import { intercepted } from '../store/with-faults.ts';
 import { endJobs } from './end-jobs.ts';
 import { failingAt } from './failing-db.ts';
 import { startApp } from './start-app.ts';
@@ -108,6 +109,24 @@ test('replicas are interchangeable: of many pods at once each place gets one', a
   );
   expect(nodes.slice(4)).toEqual(nodes.slice(0, 2));
   expect(nodes.slice(0, 4).sort()).toEqual(['n2', 'n3', 'unknown-pod', 'unknown-pod']);
+});
+
+test("a plan's first pod is steered, wherever another pod's request overtakes it", async () => {
+  await approve();
+  let executed = Infinity;
+  for (let overtakenAt = 0; overtakenAt < executed; overtakenAt++) {
+    await env.DB.prepare('DELETE FROM extender_places').run();
+    executed = 0;
+    const replies = [];
+    const db = intercepted(env.DB, async (execute) => {
+      const result = await execute();
+      if (executed++ === overtakenAt) replies.push(await ask('filter', withUid('b')));
+      return result;
+    });
+    replies.push(await ask('filter', withUid('a'), startApp({ db }).app));
+    const nodes = replies.flatMap(({ answer }) => (answer as { NodeNames: string[] }).NodeNames);
+    expect(nodes.sort(), `overtaken after query ${overtakenAt}`).toEqual(['n2', 'n3']);
+  }
 });
 
 test('nothing changes without an active plan, for an unknown pod, or after a fault', async () => {
