@@ -1,5 +1,5 @@
 /** Released functions and classes, called with the arguments and member names of their release. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -130,6 +130,26 @@ test('gather and shake take a board and draws', () => {
   const { state } = search.draws;
   old.shake(search);
   expect(search.draws.state).not.toBe(state);
+});
+
+test("the policies' gather takes a list of workloads, or a set and distances", async () => {
+  const { gather, Links, Placement } = await released(
+    ...['gather', 'links', 'placement'].map((name) => `src/solver/policies/${name}.ts`),
+  );
+  const calling = problemOf(CALLING);
+  const neighbours = [1, 0].map((workload) => [{ workload, stress: 1000, isCalled: workload === 0 }]);
+  const between = (a: number, b: number) => Math.abs(a - b);
+  const links = new Links(calling, neighbours, { placeOf: Int32Array.of(0, 1), places: 2, between });
+  const [byList, bySet] = [new Placement(calling), new Placement(calling)];
+  expect(gather(byList, links, [0, 1])).toBe(true);
+  expect(byList.nodesOf(0)).toEqual(byList.nodesOf(1));
+  gather(bySet, links, new Set([0, 1]), (node: number) => between(1, node));
+  expect([bySet.nodesOf(0), bySet.nodesOf(1)]).toEqual([[1], [1]]);
+});
+
+test('no module has taken the path of a forwarder', () => {
+  const declares = (path: string) => /^export (?![*{])/m.test(readFileSync(path, 'utf8'));
+  expect(Object.keys(moved).filter((path) => existsSync(path) && declares(path))).toEqual([]);
 });
 
 test('the context of an explanation has an asker', async () => {

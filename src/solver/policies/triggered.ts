@@ -5,7 +5,7 @@ import type { Problem } from '../../model/problem.ts';
 import { delaysOf, hottestFirst, neighboursOf, shareToMove } from './cluster.ts';
 import { colocate } from './colocate.ts';
 import { VISIT_WORK } from './descent.ts';
-import { centresOf, gather } from './gather.ts';
+import { centresOf, gatherAround } from './gather.ts';
 import { type Distances, Links } from './links.ts';
 import { Placement, reversed, stepsOf } from './placement.ts';
 import { type Aim, type Policy, resumableAim } from './policy.ts';
@@ -99,7 +99,7 @@ function byDelay(problem: Problem, trigger: Trigger): Objective {
   const descend: Search = (placement) => sweep(placement, links, workloads);
   const gatherings = (now: Placement, members: ReadonlySet<number>): Search[] =>
     centresOf(now, distances, members).map((centre) => (placement) => {
-      gather(placement, links, members, (node) => distances.between(centre, distances.placeOf[node]));
+      gatherAround(placement, links, members, (node) => distances.between(centre, distances.placeOf[node]));
       descend(placement);
     });
   const groups = [involved, ...missed.map(endsOf).filter(({ size }) => size < involved.size)];
