@@ -8,7 +8,8 @@ const { values } = readFlags(process.argv.slice(2), {
   // Each as PART:NODES:SEED.
   cases: {
     type: 'string',
-    default: 'agent:50:131211,apply:50:131211,agent:500:131209,apply:500:131210,agent:2000:131208',
+    default:
+      'agent:50:131211,apply:50:131211,agent:500:131209,apply:500:131210,apply:500:131212,apply:500:131213,agent:2000:131208',
   },
   // Computing takes no simulated time, so a seed gives the same run on every machine.
   'free-cpu': { type: 'boolean' },
