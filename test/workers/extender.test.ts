@@ -111,22 +111,41 @@ test('replicas are interchangeable: of many pods at once each place gets one', a
   expect(nodes.slice(0, 4).sort()).toEqual(['n2', 'n3', 'unknown-pod', 'unknown-pod']);
 });
 
-test("a plan's first pod is steered, wherever another pod's request overtakes it", async () => {
-  await approve();
+/** Filters for one pod repeatedly. Each time, `overtake` runs after a later query of the request. */
+async function* overtakenBy<T>(overtake: (query: number) => Promise<T>) {
   let executed = Infinity;
-  for (let overtakenAt = 0; overtakenAt < executed; overtakenAt++) {
+  for (let query = 0; query < executed; query++) {
     await env.DB.prepare('DELETE FROM extender_places').run();
     executed = 0;
-    const replies = [];
+    let other: T | undefined;
     const db = intercepted(env.DB, async (execute) => {
       const result = await execute();
-      if (executed++ === overtakenAt) replies.push(await ask('filter', withUid('b')));
+      if (executed++ === query) other = await overtake(query);
       return result;
     });
-    replies.push(await ask('filter', withUid('a'), startApp({ db }).app));
-    const nodes = replies.flatMap(({ answer }) => (answer as { NodeNames: string[] }).NodeNames);
-    expect(nodes.sort(), `overtaken after query ${overtakenAt}`).toEqual(['n2', 'n3']);
+    const own = await ask('filter', withUid('a'), startApp({ db }).app);
+    yield { own, other: other as T, when: `after query ${query}` };
   }
+}
+
+test("a plan's first pod is steered, wherever another pod's request overtakes it", async () => {
+  await approve();
+  for await (const { own, other, when } of overtakenBy(() => ask('filter', withUid('b')))) {
+    const nodes = [own, other].flatMap(({ answer }) => (answer as { NodeNames: string[] }).NodeNames);
+    expect(nodes.sort(), when).toEqual(['n2', 'n3']);
+  }
+});
+
+const uploadWithNewNode = (n: number) =>
+  call('PUT', '/v1/deployments/shop/snapshot', {
+    ...snapshot,
+    nodes: [...snapshot.nodes, node(`new-${n}`, 0, 1)],
+  });
+
+test('a pod is steered while an upload carries the approval over', async () => {
+  await approve();
+  for await (const { own, other, when } of overtakenBy(uploadWithNewNode))
+    expect([own.why, other.ok], when).toEqual(['followed', true]);
 });
 
 test('nothing changes without an active plan, for an unknown pod, or after a fault', async () => {
