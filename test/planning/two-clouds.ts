@@ -225,6 +225,39 @@ export const TWO_CLOUD_CASES: Record<string, CloudCase> = {
       expect(said(report)).toMatch(/us-east-1 loses its last worker.*--keep a1/);
     },
   },
+  ...Object.fromEntries(
+    Object.entries({
+      'zones that look like two regions': [
+        ...openStack('a', { region: 'fra', labels: { [ZONE]: 'fra-dc1-a' } }),
+        ...openStack('b', { region: 'fra', labels: { [ZONE]: 'fra-dc2-a' } }),
+      ],
+      'a node without a zone': [
+        ...aws('a'),
+        ...aws('b', { type: 'k3s', labels: { [ZONE]: undefined }, spec: { providerID: 'k3s://b' } }),
+      ],
+    }).map(([name, nodes]): [string, CloudCase] => [
+      `one region with ${name} loses no last worker`,
+      {
+        objects: list(nodes, apps('a b')),
+        verify: (report) => {
+          removes(1)(report);
+          expect(causes(report)).not.toContain('last-region-node');
+        },
+      },
+    ]),
+  ),
+  "a latency table may name the zones' regions, whatever the labels say": {
+    objects: list(
+      aws('a', { region: 'us', labels: { [ZONE]: 'us-east-1a' } }),
+      aws('b', { region: 'eu', labels: { [ZONE]: 'eu-west-1a' } }),
+      apps('a b'),
+    ),
+    network: {
+      calls: [{ from: 'shop/on-a', to: 'shop/on-b', maxLatencyMicroseconds: 90_000 }],
+      latency: { pairs: [{ from: 'us-east-1', to: 'eu-west-1', microseconds: 70_000 }] },
+    },
+    verify: ({ plan }) => expect(plan.warnings.map(({ code }) => code)).not.toContain('no-latency'),
+  },
   'a cordoned node can be the last worker': {
     objects: list(aws('a1', { spec: { unschedulable: true } }), google('g1'), apps('a1 g1')),
     verify: (report) => expect(causes(report)).toContain('last-region-node'),
