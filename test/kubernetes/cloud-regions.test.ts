@@ -53,6 +53,11 @@ test.each([
     ],
     'ab',
   ],
+  [
+    'such a flavour without the provider ID of its neighbours',
+    [openStack('a'), openStack('b', { type: 'm5.xlarge', spec: { providerID: 'k3s://b' } })],
+    'ab',
+  ],
   ['an own machine beside a large cloud', [aws('a'), hetzner('b'), unlabelled('c')], 'a b c'],
   [
     'a flavour with the name of an AWS type',
@@ -94,6 +99,14 @@ test('the regions of OpenStack share a catalog', () => {
   const nodes = [openStack('a', { type: 'm1.xlarge' }), openStack('b', { region: 'two' })];
   const { pools } = offered(nodes, 'instanceType,cpu,memory,arch,pricePerHour\ngp.4x8,4,8Gi,amd64,0.08');
   expect(pools.map(({ location }) => location)).toEqual(['one-nova', 'two-nova']);
+});
+
+test('a flavour with the name of an AWS type is sold where its family runs', () => {
+  const catalog = `${CATALOG}\nm1.medium,2,4Gi,amd64,0.03\nm9a.large,2,8Gi,amd64,0.07`;
+  const { pools } = offered([aws('a'), openStack('o', { type: 'm1.xlarge' })], catalog);
+  const placesOf = (type) =>
+    pools.filter(({ labels }) => labels?.[TYPE] === type).map((each) => each.location);
+  expect(['m1.medium', 'm9a.large'].map(placesOf)).toEqual([['one-nova'], ['us-east-1a']]);
 });
 
 test("new nodes need not attach another cloud's disks", () => {
