@@ -108,4 +108,7 @@ test('a time limit in the query of a plan gets an error that names the route for
   expect(await (await ask('plans?timeLimit=3s', boutique)).json()).toMatchObject({
     detail: expect.stringContaining('send it to POST /v1/jobs'),
   });
+  expect(await (await ask('deployments/shop/plans?timeLimit=3s', {})).json()).toMatchObject({
+    detail: expect.stringContaining('takes no query parameters'),
+  });
 });

@@ -66,7 +66,7 @@ export const latency: LiftRule = {
   words(request, subject) {
     const limit = counted(limitOf(request, subject), 'microseconds');
     return subject === KEEP_LATENCY
-      ? `no call may get slower than today, or than ${limit} (keepLatency)`
+      ? `no call without a limit may get slower than today, or than ${limit} (keepLatency)`
       : `the call ${subject} must stay within ${limit}`;
   },
   degrees: {

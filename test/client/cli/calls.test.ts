@@ -24,7 +24,9 @@ test('the screen names a slower call, and what it costs to avoid that', async ()
     ...CROWDED,
     nodes: CROWDED.nodes.with(0, { ...CROWDED.nodes[0], allocatable: { cpu: 2 } }),
   };
-  expect(await screen(tight, '--keep-latency', '--explain')).toContain('no call may get slower than today');
+  expect(await screen(tight, '--keep-latency', '--explain')).toContain(
+    'no call without a limit may get slower',
+  );
 });
 
 test('a limit that stays missed is named, with a strategy that meets it', async () => {
