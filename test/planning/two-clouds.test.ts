@@ -8,7 +8,7 @@ import { withZoneLatency } from '../../client/cluster/network.ts';
 import { plan as command } from '../../client/commands/plan.ts';
 import { plan } from '../../client/library.ts';
 import { screenTop } from '../../client/terminal/first-screen.ts';
-import { statedRegion } from '../../src/model/network/regions.ts';
+import { regionsOfLocations, statedRegion } from '../../src/model/network/regions.ts';
 import { withDefaults } from '../../src/model/options/defaults.ts';
 import { isLatencyNote } from '../../src/network/region-latency.ts';
 import type { Report } from '../../src/planning/report/format.ts';
@@ -111,6 +111,16 @@ test.each([
   const [a, b, c] = hidden.nodes.map(statedRegion);
   expect([a === b, a === c]).toEqual([true, false]);
   expect(JSON.stringify(hidden)).not.toMatch(/us-east|us-central|m5\.|e2-|aws|google/i);
+});
+
+test('a location is not taken for the region of its neighbour', () => {
+  const nodes = ['us-east', 'us-east-2'].map((name) => ({
+    name,
+    location: name,
+    labels: { [REGION]: 'us' },
+  }));
+  const regions = regionsOfLocations({ nodes, workloads: [] }, new Set(['us-east', 'us-east-2']));
+  expect([...regions.values()]).toEqual(['us', 'us']);
 });
 
 test('nodes with guessed prices stay under their pseudonyms', () => {

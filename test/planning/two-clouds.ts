@@ -246,17 +246,31 @@ export const TWO_CLOUD_CASES: Record<string, CloudCase> = {
       },
     ]),
   ),
-  "a latency table may name the zones' regions, whatever the labels say": {
+  "latencies and traffic prices may name the zones' regions, whatever the labels say": {
     objects: list(
       aws('a', { region: 'us', labels: { [ZONE]: 'us-east-1a' } }),
       aws('b', { region: 'eu', labels: { [ZONE]: 'eu-west-1a' } }),
       apps('a b'),
     ),
     network: {
-      calls: [{ from: 'shop/on-a', to: 'shop/on-b', maxLatencyMicroseconds: 90_000 }],
+      calls: [{ from: 'shop/on-a', to: 'shop/on-b', stress: '1k', maxLatencyMicroseconds: 90_000 }],
       latency: { pairs: [{ from: 'us-east-1', to: 'eu-west-1', microseconds: 70_000 }] },
     },
-    verify: ({ plan }) => expect(plan.warnings.map(({ code }) => code)).not.toContain('no-latency'),
+    prices: { trafficPrices: [{ from: 'us-east-1', to: 'eu-west-1', pricePerGB: 0.5 }] },
+    verify: ({ plan }) =>
+      expect(JSON.stringify(plan.warnings)).not.toMatch(/no-latency|unused-traffic-price/),
+  },
+  'new nodes are in the one region of such zones': {
+    objects: list(
+      aws('a', { region: 'fra', labels: { [ZONE]: 'fra-dc1-a' } }),
+      aws('b', { region: 'fra', labels: { [ZONE]: 'fra-dc2-a' } }),
+      apps('a b'),
+    ),
+    catalog: true,
+    verify: (report) => {
+      expect(report.nodesToRemove).toEqual(['a', 'b']);
+      expect(said(report)).not.toMatch(/last worker|ignore the region/);
+    },
   },
   'a cordoned node can be the last worker': {
     objects: list(aws('a1', { spec: { unschedulable: true } }), google('g1'), apps('a1 g1')),
