@@ -199,3 +199,30 @@ describe('estimates', () => {
     expect(withTrafficPrices(withTrafficPrices(stated))).toEqual(withTrafficPrices(stated));
   });
 });
+
+describe('where a region label is wider than the zones say', () => {
+  const pricesOf = (regions: Record<string, string>, ...stated: [string, string, number][]) =>
+    withTrafficPrices({
+      nodes: Object.entries(regions).map(([location, region]) => ({
+        name: location,
+        location,
+        allocatable: {},
+        labels: { 'topology.kubernetes.io/region': region },
+      })),
+      workloads: [],
+      trafficPrices: stated.map(([from, to, pricePerGB]) => ({ from, to, pricePerGB })),
+    }).trafficPrices?.map(({ from, to, pricePerGB }) => `${from} ${to} ${pricePerGB}`);
+
+  test('the narrower price wins, and that of a region with one zone is no typo', () => {
+    const regions = { 'us-east-1a': 'us', 'eu-west-1a': 'eu' };
+    expect(
+      pricesOf(regions, ['us', 'eu', 1], ['us-east-1', 'eu-west-1', 2], ['us-east-1', 'us-east-1', 3]),
+    ).toEqual(['us-east-1a eu-west-1a 2']);
+  });
+
+  test("a location does not take its neighbour's price", () => {
+    expect(pricesOf({ edge: 'eu', 'edge-2': 'eu', core: 'eu' }, ['edge', 'core', 1])).toEqual([
+      'edge core 1',
+    ]);
+  });
+});
