@@ -25,7 +25,7 @@ test('the screen names a slower call, and what it costs to avoid that', async ()
     nodes: CROWDED.nodes.with(0, { ...CROWDED.nodes[0], allocatable: { cpu: 2 } }),
   };
   expect(await screen(tight, '--keep-latency', '--explain')).toContain(
-    'no call without a limit may get slower',
+    'no call without a limit may get slower than today',
   );
 });
 
