@@ -1,0 +1,2 @@
+keepLatency: true
+maxMoves: 8
