@@ -28,7 +28,7 @@ ${OUTPUT_HELP}`,
     const journal = await Journal.read(kube);
     const agent = await agentStatus(kube);
     const agentText = agent
-      ? `\n${statusText(agent, Date.now())}`
+      ? `\n${statusText(agent, kube.now)}`
       : 'No agent has reported in this cluster\n';
     const shielded = (await shieldedNodes(kube).catch(throwUnless(403))) ?? [];
     const more = { ...(shielded.length > 0 && { shielded }), ...(agent && { agent }) };
@@ -50,7 +50,7 @@ ${OUTPUT_HELP}`,
     terminal.out(
       format(
         { ...report, ...left, ...more },
-        () => reportText(report, Date.now(), values) + warnings + moreText,
+        () => reportText(report, kube.now, values) + warnings + moreText,
       ),
     );
     return 0;
