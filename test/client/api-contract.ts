@@ -129,7 +129,7 @@ export const CONTRACT: readonly (readonly [title: string, request: Request, answ
   ['a PUT with an old version', onLease(putAfter(label)), 409],
   ['a PUT of a deleted Lease', onLease(putAfter(remove)), 409],
   ['a PUT of a Lease that was created again', onLease(putAfter(recreate)), 409],
-  ['a PUT of a deleted ConfigMap', onMap(putAfter(remove)), 409],
+  ['a PUT of a deleted ConfigMap', onMap(putAfter(remove)), 404],
   ['a deletion with the same uid', deleting(({ metadata: { uid } }) => ({ uid })), 'ok'],
   ['a deletion with another uid', deleting(() => ({ uid: 'other' })), 409],
   ['a deletion with an old version', deleting(() => ({ resourceVersion: '0001' })), 409],
