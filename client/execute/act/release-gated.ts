@@ -76,13 +76,13 @@ export function overdueReleases(batch: BatchContext, group: Group, pods: readonl
  * deletes them.
  */
 function wantedByOwner(
-  { pods, deployments }: BatchContext,
+  { pods, deployments, run }: BatchContext,
   group: Group,
   gated: readonly Pod[],
 ): readonly Pod[] {
   const owner = deployments.get(group.deployment ?? '');
   if (owner === undefined || gated.length === 0) return gated;
   const live = lookUp(pods, BY.controller, group.controller.uid).filter(isLive).length;
-  const wanted = (owner.spec?.replicas ?? 1) - (surgeOf(owner)?.extra ?? 0);
+  const wanted = (owner.spec?.replicas ?? 1) - (surgeOf(owner, run)?.extra ?? 0);
   return gated.slice(0, Math.max(0, wanted - (live - gated.length)));
 }

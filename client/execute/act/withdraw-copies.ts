@@ -29,6 +29,7 @@ export function podsOfGroup(
   all: readonly Pod[],
   nodes: readonly Node[],
   deployments: readonly Deployment[],
+  run?: string,
 ): { live: Pod[]; copies: Pod[]; wanted: number } {
   const ids = new Set(podMovesOf(group).map(({ id }) => id));
   const isCopy = (pod: Pod): boolean => ids.has(moveOf(pod) ?? '');
@@ -40,7 +41,7 @@ export function podsOfGroup(
   const wanted = wantedPods({
     pods: live,
     replicas: owner?.spec?.replicas,
-    extra: (owner && surgeOf(owner)?.extra) ?? 0,
+    extra: (owner && surgeOf(owner, run)?.extra) ?? 0,
     rollout: owner && rolloutOf(group, owner),
   });
   return { live, copies: live.filter(isCopy), wanted };
@@ -50,7 +51,7 @@ export function podsOfGroup(
  * Deletes the copies that have no controller, or has them adopted where their workload needs them.
  * @returns false if some remain when the time is up
  */
-export async function withdrawCopies(kube: Kube, all: readonly Group[]): Promise<boolean> {
+export async function withdrawCopies(kube: Kube, all: readonly Group[], run?: string): Promise<boolean> {
   const groups = all.filter(({ way: method }) => method === 'adopt');
   if (groups.length === 0) return true;
   const end = performance.now() + TIMEOUT_MS;
@@ -65,7 +66,7 @@ export async function withdrawCopies(kube: Kube, all: readonly Group[]): Promise
     ]);
     const isUncertain = isFailureFresh(nodes, kube.now);
     const advance = async (group: Group): Promise<boolean> => {
-      const { live, copies, wanted } = podsOfGroup(group, pods, nodes, deployments);
+      const { live, copies, wanted } = podsOfGroup(group, pods, nodes, deployments, run);
       const spare = copies.filter(isSpareCopy);
       const isChoosing =
         live.length - spare.length > wanted || copies.some((pod) => !controllerOf(pod) && !isSpareCopy(pod));
