@@ -21,14 +21,15 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** `kubectl restow` as a process of its own, which can be killed. */
+/** `kubectl restow` as a process of its own, which can be killed. @param program Node's arguments that start it */
 export function startClient(
   kubeconfig: string,
   args: readonly string[],
   limit = LIMIT_MS,
+  program: readonly string[] = [PROGRAM],
 ): { process: ChildProcess; ended: Promise<Ended> } {
   const added = [...APPLY_FLAGS].filter(([flag]) => args[0] === 'apply' && !args.includes(flag));
-  const child = spawn(process.execPath, [PROGRAM, ...args, ...added.flat()], {
+  const child = spawn(process.execPath, [...program, ...args, ...added.flat()], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: {
       ...process.env,

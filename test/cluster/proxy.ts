@@ -19,12 +19,14 @@ const UNCOUNTED = /dryRun=All|selfsubject|\/events$|^PUT .*leases/;
  */
 export class Proxy {
   readonly #server = createServer(async (question, answer) => {
-    const line = `${question.method} ${question.url}`;
+    const line = lineOf(question);
     if (question.method !== 'GET' && !UNCOUNTED.test(line)) await this.beforeWrite(line);
     if (!answer.destroyed) this.#forward(question, answer);
   });
   /** Holds a write back, so that a test can act at an exact point of a run. */
   beforeWrite: (line: string) => Promise<unknown> = async () => undefined;
+  /** Replaces headers of the client. */
+  headers: Record<string, string> = {};
   readonly #access: Access;
   readonly #death: Death | undefined;
   readonly #kill: () => void;
@@ -60,7 +62,7 @@ export class Proxy {
       return;
     }
     const isWrite = method !== 'GET' && !UNCOUNTED.test(`${method} ${url}`);
-    if (isWrite && !this.#isDead) this.writes.push(`${method} ${url}`);
+    if (isWrite && !this.#isDead) this.writes.push(lineOf(question));
     const isLast = isWrite && this.writes.length === this.#death?.write;
     if (isLast && this.#death?.when === 'before') this.#die();
     if (this.#isDead) {
@@ -70,7 +72,7 @@ export class Proxy {
     const forwarded = request(`${this.#access.server}${url}`, {
       method,
       ca: this.#access.authority,
-      headers: { ...question.headers, host: new URL(this.#access.server).host },
+      headers: { ...question.headers, host: new URL(this.#access.server).host, ...this.headers },
     });
     forwarded.on('response', (response) => {
       if (isLast) this.#die();
@@ -96,6 +98,11 @@ export class Proxy {
     this.#isDead = true;
     this.#kill();
   }
+}
+
+/** A request as `PATCH /api/v1/…`, without the name of its field manager. */
+function lineOf({ method, url }: IncomingMessage): string {
+  return `${method} ${url?.replace(/\?fieldManager=[\w-]+$/, '')}`;
 }
 
 function fail(answer: ServerResponse, code: number): void {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Snapshot, type Workload, workloadKey } from '../../src/model/snapshot.ts';
+import { UNTIDY_TEXT } from '../client/api-contract.ts';
 import type { Api, KubernetesObject, List } from './api.ts';
 import { isReady, type Pod } from './pods.ts';
 import { ALIVE, type Cluster } from './start.ts';
@@ -11,6 +12,8 @@ interface WorkloadSpec {
     spec: Record<string, unknown>;
   };
 }
+/** Every workload and pod of a scene carries a text as people write them. */
+const NOTE = { 'example.com/note': UNTIDY_TEXT };
 /** Edits the spec of a Deployment or StatefulSet before it is created. */
 export type Customize = (spec: WorkloadSpec, name: string) => void;
 
@@ -139,7 +142,7 @@ async function makeWorkload(
     replicas: nodesOf(workload).length,
     selector: { matchLabels: labels },
     template: {
-      metadata: { labels, annotations: { ...annotations } },
+      metadata: { labels, annotations: { ...NOTE, ...annotations } },
       spec: { terminationGracePeriodSeconds: 5, containers: [container], ...(affinity && { affinity }) },
     },
     // With the default maxSurge, a slot would run in several batches.
@@ -149,7 +152,10 @@ async function makeWorkload(
   };
   customize(spec, name);
   const kind = isStateful ? 'statefulsets' : 'deployments';
-  await api.post(`/apis/apps/v1/namespaces/${namespace}/${kind}`, { metadata: { name, labels }, spec });
+  await api.post(`/apis/apps/v1/namespaces/${namespace}/${kind}`, {
+    metadata: { name, labels, annotations: NOTE },
+    spec,
+  });
 }
 
 /** The node of each replica, in the order in which they are bound. */

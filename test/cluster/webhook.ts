@@ -70,7 +70,11 @@ export async function startWebhook(
     const patch = parts.map((part) => ({ op: 'add', path: `/${part}`, value: request.object[part] }));
     const response = message
       ? { allowed: false, status: { code: 403, message } }
-      : { allowed: true, patchType: 'JSONPatch', patch: btoa(JSON.stringify(patch)) };
+      : {
+          allowed: true,
+          patchType: 'JSONPatch',
+          patch: Buffer.from(JSON.stringify(patch)).toString('base64'),
+        };
     outgoing.setHeader('Content-Type', 'application/json');
     outgoing.end(JSON.stringify({ ...review, response: { uid: request.uid, ...response } }));
   });

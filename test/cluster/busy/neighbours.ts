@@ -16,7 +16,7 @@ import { APPS, assertExit, DEFAULT_PODS, type Driver, JOURNAL, type Scenario, tw
 
 const DRAIN = ['drain', 'a', '--yes', '--unguarded'];
 const POLICIES = '/apis/admissionregistration.k8s.io/v1beta1/mutatingadmissionpolic';
-const RELEASES = '/api/v1/namespaces/default/secrets?labelSelector=owner%3Dhelm';
+export const RELEASE_SECRETS = '/api/v1/namespaces/default/secrets?labelSelector=owner%3Dhelm';
 const NO_PODS = { ...twoNodes(), workloads: [] };
 
 function owner(kind: string, name: string, pod: object = {}, spec: object = {}): object {
@@ -32,7 +32,7 @@ function owner(kind: string, name: string, pod: object = {}, spec: object = {}):
 }
 
 /** Installs or upgrades a chart with the Deployment web. */
-function release({ cluster }: Driver, name: string, replicas: number): Promise<unknown> {
+export function installRelease({ cluster }: Driver, name: string, replicas: number): Promise<unknown> {
   const chart = join(cluster.folder, name);
   mkdirSync(join(chart, 'templates'), { recursive: true });
   writeFileSync(join(chart, 'Chart.yaml'), JSON.stringify({ apiVersion: 'v2', name, version: '1.0.0' }));
@@ -189,15 +189,15 @@ export const NEIGHBOURS: readonly Scenario[] = [
     name: 'neighbours: Helm upgrades a Deployment during and after a move by scaling',
     snapshot: NO_PODS,
     async play(user) {
-      await user.onA(() => release(user, 'whole', 1));
+      await user.onA(() => installRelease(user, 'whole', 1));
       const ended = await user.run(DRAIN, {
         when: (write) => write.endsWith('/status'),
-        act: () => release(user, 'whole', 1),
+        act: () => installRelease(user, 'whole', 1),
       });
       assertExit(ended, 0);
       assert.ok(ended.writes.some((write) => write.endsWith('/deployments/web')));
-      await release(user, 'whole', 3);
-      await user.api.delete(RELEASES);
+      await installRelease(user, 'whole', 3);
+      await user.api.delete(RELEASE_SECRETS);
     },
   },
   {
@@ -205,7 +205,7 @@ export const NEIGHBOURS: readonly Scenario[] = [
     snapshot: NO_PODS,
     isSlow: true,
     async play(user) {
-      await user.onA(() => release(user, 'killed', 1));
+      await user.onA(() => installRelease(user, 'killed', 1));
       const when = async (write: string): Promise<boolean> => {
         const text = write.endsWith('/deployments/web')
           ? JSON.stringify(await user.api.get(`${APPS}/deployments/web`))
@@ -214,13 +214,13 @@ export const NEIGHBOURS: readonly Scenario[] = [
       };
       await user.run(DRAIN, { when, act: (kill) => kill() });
       assertExit(await user.run(['abort', '--take-over']), 0);
-      await release(user, 'killed', 3);
+      await installRelease(user, 'killed', 3);
       // An earlier release left its claim without a run.
       await user.api.patch(`${APPS}/deployments/web?fieldManager=kubectl-restow`, { spec: { replicas: 2 } });
-      await assert.rejects(release(user, 'killed', 4), /conflict with "kubectl-restow"/);
+      await assert.rejects(installRelease(user, 'killed', 4), /conflict with "kubectl-restow"/);
       assertExit(await user.run(['abort']), 0, /Deployment default.web/);
-      await release(user, 'killed', 4);
-      await user.api.delete(RELEASES);
+      await installRelease(user, 'killed', 4);
+      await user.api.delete(RELEASE_SECRETS);
     },
   },
   ...['image', 'workingDir'].map(

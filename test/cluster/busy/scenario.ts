@@ -50,6 +50,8 @@ export class Driver {
   onWrite: (() => unknown) | undefined;
   /** Selects the requests of the client that fail. */
   refuse: Proxy['refuse'] = () => undefined;
+  /** Replaces headers of the client's requests. */
+  headers: Proxy['headers'] = {};
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
@@ -74,6 +76,7 @@ export class Driver {
   async run(args: readonly string[], interference?: Interference): Promise<Ended & { writes: string[] }> {
     const proxy = new Proxy(this.cluster.accessOf('restricted'));
     proxy.refuse = (method, url) => this.refuse(method, url);
+    proxy.headers = this.headers;
     const client = startClient(this.cluster.kubeconfigOf('restricted', await proxy.start()), args);
     const kill = () => {
       proxy.refuse = () => 0;

@@ -9,7 +9,7 @@ import { WITHOUT_POLICIES } from '../start.ts';
 import { abandon } from './abandon.ts';
 import { carryOut, type Ending, runWith, writesOf } from './carry-out.ts';
 import { judged } from './run.ts';
-import { ALL_KINDS, EVICTED, withRecreateStrategy } from './scenes.ts';
+import { EVICTED, UNTIDY_KINDS, withRecreateStrategy } from './scenes.ts';
 
 /** A crash scenario: `apply` is killed, and the command that ends its run may be killed and repeated too. */
 interface CrashScenario {
@@ -31,9 +31,9 @@ interface Variant {
 const ENDINGS: readonly Ending[] = ['resume', 'rollback'];
 /** One in this many recovery commands is killed too. */
 const TWICE = 8;
-const GATED: Variant = { title: 'apply', scene: ALL_KINDS };
+const GATED: Variant = { title: 'apply', scene: UNTIDY_KINDS };
 /** Without gates, the Deployments move by adoption and the StatefulSet by eviction. */
-const UNGATED: Variant = { title: 'apply --adopt', scene: ALL_KINDS, flags: ['--adopt'] };
+const UNGATED: Variant = { title: 'apply --adopt', scene: UNTIDY_KINDS, flags: ['--adopt'] };
 const EVICTING: Variant = {
   title: 'apply with evictions',
   scene: EVICTED,

@@ -27,6 +27,30 @@ export const ALL_KINDS: Snapshot = {
   ],
 };
 
+/** Node names that look like numbers, or have the greatest length that Kubernetes allows. */
+const UNTIDY_NAMES: Record<string, string> = {
+  dear: `${'dear'.padEnd(62, '-x')}.`.repeat(4).padEnd(253, '0'),
+  'less-dear': '010',
+  cheap: '1e3',
+  'cheap-too': 'ip-10-0-1-7.eu-central-1.compute.internal',
+};
+
+/** The standard scene of the kill matrix: `ALL_KINDS` with untidy names. */
+export const UNTIDY_KINDS: Snapshot = {
+  ...ALL_KINDS,
+  nodes: ALL_KINDS.nodes.map((each) => ({
+    ...each,
+    name: UNTIDY_NAMES[each.name],
+    labels: { 'kubernetes.io/hostname': each.name },
+  })),
+  workloads: ALL_KINDS.workloads.map((each) => ({
+    ...each,
+    replicas: Object.fromEntries(
+      Object.entries(each.replicas).map(([name, count]) => [UNTIDY_NAMES[name], count]),
+    ),
+  })),
+};
+
 /**
  * For `--restarts replicated` without admission policies. Replicas of the StatefulSet `stateful` and of the
  * Deployment `recreated` are evicted. Their budgets would let two be down at once, which the option forbids.
