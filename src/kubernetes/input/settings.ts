@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { Commitments, TrafficPrices } from '../../model/bill/format.ts';
 import { Money, Quantity } from '../../model/values/amounts.ts';
-import { Unpin } from '../../model/warnings/assumptions.ts';
+import { UNPIN_VALUES } from '../../model/warnings/assumptions.ts';
 import { SPECIAL_KINDS } from '../machines/machine-type.ts';
 import { EMPTY_DIR_POLICIES } from '../pins/empty-dirs.ts';
 
@@ -66,7 +66,13 @@ export const SETTINGS = {
     .describe(
       'Whether pods with an emptyDir on disk move, which loses its contents. `by-owner` (default): all but those of StatefulSets; `move`: all; `stay`: none.',
     ),
-  unpin: Unpin.optional().describe('Pin reasons to override. Pods pinned only for these reasons may move.'),
+  unpin: z
+    .array(z.enum(UNPIN_VALUES))
+    .meta({ maxItems: 100 })
+    .optional()
+    .describe(
+      'Pin reasons to override. Pods pinned only for these reasons may move. `node-broken` lets pods move to nodes that look broken.',
+    ),
   offer: z
     .array(z.enum(SPECIAL_KINDS))
     .meta({ maxItems: 10 })

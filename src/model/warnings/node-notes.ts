@@ -11,6 +11,7 @@ const MEANING = {
   'daemon-nodes': 'runs only on these nodes',
   'autoscaler-node': 'runs only on this node',
   'full-groups': 'removes these nodes, but cannot add more',
+  'broken-nodes': 'marks these nodes as broken',
   'guessed-nodes': 'stands in for the prices of some nodes',
   'cloud-nodes': 'runs some of the nodes',
 };

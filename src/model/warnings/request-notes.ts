@@ -9,6 +9,7 @@ import type { Snapshot } from '../snapshot.ts';
 const CODES = [
   'left-out',
   'empty-dir-policy',
+  'faults-ignored',
   'missed-targets',
   'other-targets',
   'stale-names',

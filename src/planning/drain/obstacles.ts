@@ -12,6 +12,7 @@ import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.
 import { counted } from '../../model/values/counted.ts';
 import type { Rule, Violation } from '../../model/violation.ts';
 import { ruleRemedy } from '../../reasons/remedies.ts';
+import { brokenNodesIn, IGNORE_FAULTS } from '../broken-nodes.ts';
 import type { Risk } from '../report/format.ts';
 import { plain, sentence, someOf } from '../report/wording.ts';
 import type { Solved } from '../solve-request.ts';
@@ -19,7 +20,7 @@ import { heldPods } from './held-pods.ts';
 import { podOfMove, withFreePods, withoutReplicas } from './pods.ts';
 
 export interface Obstacle extends Pick<Risk, 'flags' | 'options'> {
-  /** A pin's code, a rule, `recreate`, `excluded`, `room` or `unknown`. */
+  /** A pin's code, a rule, `recreate`, `excluded`, `node-broken`, `room` or `unknown`. */
   readonly cause: string;
   /** Pods as `namespace/name`, or the rule's subjects. */
   readonly subjects: string[];
@@ -115,9 +116,9 @@ export function obstaclesOf(
     maxMoves,
     maxDowntime,
   };
-  const { unplaced, violations, moves } = tryDrain(snapshot, options);
+  const [{ unplaced, violations, moves }, opened, ofFaults] = tryWithBrokenNodes(snapshot, options, named);
   const firsts = Array.from(Map.groupBy(moves, ({ workload }) => workload).values(), ([first]) => first);
-  const broken = [...violations, ...brokenAlone(snapshot, resolveOptions(snapshot, options), firsts)];
+  const broken = [...violations, ...brokenAlone(opened, resolveOptions(opened, options), firsts)];
   const ofRules = Array.from(
     Map.groupBy(broken, ({ rule }) => rule),
     ([cause, all]) => ({
@@ -127,11 +128,39 @@ export function obstaclesOf(
       reason: sentence(`the rule ${cause} blocks it: ${all[0].message}`),
     }),
   );
-  const found = [...lackOfNodes(snapshot, options, unplaced, named), ...ofRules];
+  const found = [...ofFaults, ...lackOfNodes(opened, options, unplaced, named), ...ofRules];
   const unexplained = nodes.filter((node) => !held.some(({ replica }) => replica.node === node));
   if (found.length > 0 || unexplained.length === 0) return [...ofPods, ...found];
   const reason = `No valid order of moves was found for ${named(unexplained)}.`;
   return [...ofPods, { cause: 'unknown', subjects: unexplained, reason }];
+}
+
+/**
+ * Tries the drain, and opens the broken nodes if that removes an obstacle.
+ * @returns the trial, its snapshot, and the obstacle that the broken nodes are
+ */
+function tryWithBrokenNodes(
+  snapshot: Snapshot,
+  options: Options,
+  named: Naming,
+): [DrainTrial, Snapshot, Obstacle[]] {
+  const closed = tryDrain(snapshot, options);
+  const broken = brokenNodesIn(snapshot);
+  for (const name of options.drain?.nodes ?? []) broken.delete(name);
+  if (broken.size === 0) return [closed, snapshot, []];
+  const nodes = snapshot.nodes.map((node) =>
+    broken.has(node.name) ? { ...node, unschedulable: false } : node,
+  );
+  const opened = { ...snapshot, nodes };
+  const trial = tryDrain(opened, options);
+  const gain =
+    closed.unplaced.length - trial.unplaced.length || closed.violations.length - trial.violations.length;
+  if (gain <= 0) return [closed, snapshot, []];
+  const still = new Set(trial.unplaced.map(podOfMove));
+  const subjects = closed.unplaced.map(podOfMove).filter((pod) => !still.has(pod));
+  const lacking = subjects.length > 0 ? named(subjects) : 'The drain';
+  const reason = `${lacking} would need room on a node that looks broken: ${someOf([...broken.values()], 60)}.`;
+  return [trial, opened, [{ cause: 'node-broken', subjects, ...IGNORE_FAULTS, reason }]];
 }
 
 /** What moves break even in a slot of their own. Bisection saves a check for each move. */

@@ -14,7 +14,7 @@ export interface RiskEntry extends Risk {
 }
 
 /** These risks say more than their warnings do. */
-const SELF_CONTAINED = ['empty-dir', 'no-price'];
+const SELF_CONTAINED = ['empty-dir', 'no-price', 'node-broken'];
 
 function causeOf(risk: Risk): string {
   return withCause({ ...risk, subject: '' }).cause;

@@ -3,7 +3,7 @@ import { readPriceFile } from '../../../client/prices/file.ts';
 import { errorText, objectErrorText } from '../../../client/terminal/input-errors.ts';
 import { ReadError } from '../../../src/input/read-error.ts';
 import type { PlanRequest } from '../../../src/model/read-question.ts';
-import type { PolicyPin } from '../../../src/model/warnings/assumptions.ts';
+import type { UnpinValue } from '../../../src/model/warnings/assumptions.ts';
 import { prepareDump, readSavedRequest } from '../../../src/planning/input.ts';
 import { headOf, mount } from './files.ts';
 import { isNetworkFile, withNetworkFiles } from './network.ts';
@@ -14,7 +14,7 @@ export interface Input {
   prices?: File;
   /** Chosen later. Their fields replace those of the network files in `files`. */
   network?: File[];
-  unpin?: PolicyPin[];
+  unpin?: UnpinValue[];
 }
 
 export interface Cluster extends PlanRequest {

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { isRecord } from '../../../src/input/record.ts';
 import { permitsRestarts } from '../../../src/model/options/restarts.ts';
 import { DEFAULT_WORK_LIMIT, MAX_WORK_LIMIT, type Options } from '../../../src/model/options.ts';
-import { POLICY_PINS } from '../../../src/model/warnings/assumptions.ts';
+import { UNPIN_VALUES } from '../../../src/model/warnings/assumptions.ts';
 import { download } from '../ui/download.ts';
 import { GoalFields } from './goal-fields.tsx';
 import { pricesCsv } from './prices-csv.ts';
@@ -98,8 +98,11 @@ export function OptionsForm({
     change({ restarts: value });
   };
   const { unpin = [] } = input;
-  const pins = POLICY_PINS.filter(
-    (pin) => run.input.unpin?.includes(pin) || run.report.blockers.some(({ cause }) => cause === pin),
+  const pins = UNPIN_VALUES.filter(
+    (pin) =>
+      run.input.unpin?.includes(pin) ||
+      run.report.blockers.some(({ cause }) => cause === pin) ||
+      (pin === 'node-broken' && run.report.risks?.some(({ code }) => code === pin)),
   );
   const { workLimit = DEFAULT_WORK_LIMIT } = options;
   const submit = (event: Event): void => {
