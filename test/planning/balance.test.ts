@@ -1,8 +1,10 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { plan as planOf, report } from '../../client/library.ts';
 import { defaultAlpha } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { riskEntries } from '../../src/planning/report/findings.ts';
+import type { Report } from '../../src/planning/report/format.ts';
 import { random } from '../generate/random.ts';
 import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
 import { prepared } from './advised.ts';
@@ -173,4 +175,45 @@ test('the headline names the reserve where the pods of a node would fit elsewher
   const web = deployment('web', ['a1', 'a1', 'a1'], { spec: sized({ cpu: '500m' }) });
   const { headline } = await report(cluster(['a1', 'a2', 'a3'], web, ...large));
   expect(headline).toContain('the reserve for rollouts and node loss, or a placement rule, keeps 1 of 3');
+});
+
+describe('a preference for nodes that the plan gives up', () => {
+  const soft = (key: string) => ({ spec: { taints: [{ key, effect: 'PreferNoSchedule' }] } });
+  const preferring = (key: string) => ({
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      { weight: 100, preference: { matchExpressions: [{ key, operator: 'Exists' }] } },
+    ],
+  });
+  /** `web` moves to the cheaper node `n2`. */
+  const reportOn = (target: Parameters<typeof node>[2], spec = {}, options = {}) => {
+    const nodes = [node('n1', {}, { labels: { old: '' } }), node('n2', {}, target)];
+    const { snapshot } = prepared(list(nodes, deployment('web', ['n1'], { spec })));
+    return report(snapshot, { reserve: 'none', ...options });
+  };
+  const lost = ({ risks = [] }: Report) =>
+    risks.flatMap(({ code, message }) => (code === 'spread-lost' ? message : []));
+  const OUTDATED = soft('node.cluster.x-k8s.io/outdated-revision');
+  const TAINTED = 'The plan moves shop/web to nodes with a PreferNoSchedule taint.';
+
+  test('is named by its kind, and a price keeps it', async () => {
+    const both = await reportOn(OUTDATED, { affinity: { nodeAffinity: preferring('old') } });
+    expect(lost(both)).toEqual(['The plan gives up a preferred node affinity of shop/web.', TAINTED]);
+    expect(riskEntries(both).find(({ cause }) => cause === 'soft-taint')?.detail).toMatch(
+      /PreferNoSchedule.*--preference-price/,
+    );
+    expect((await reportOn(OUTDATED, {}, { preferencePrice: 1 })).plan.slots).toEqual([]);
+  });
+
+  test('is named although the plan gains another of the same weight', async () => {
+    const spec = { affinity: { nodeAffinity: preferring('new') } };
+    expect(lost(await reportOn({ ...OUTDATED, labels: { new: '' } }, spec))).toEqual([TAINTED]);
+  });
+
+  test("is not named for a tolerated taint, or for an autoscaler's mark", async () => {
+    for (const found of [
+      await reportOn(OUTDATED, { tolerations: [{ operator: 'Exists' }] }),
+      await reportOn(soft('DeletionCandidateOfClusterAutoscaler')),
+    ])
+      expect([found.plan.objective.moves, lost(found)]).toEqual([1, []]);
+  });
 });

@@ -25,24 +25,47 @@ export function preferenceCosts(
   };
 }
 
-/**
- * The total weight of missed preferences. Each replica counts once for each that it misses.
- * @param placed [workload]
- */
 function unkeptWeight(indexed: IndexedSnapshot, placed: readonly Placed[]): number {
-  return placed.reduce(
-    (sum, counts, w) =>
-      sum + counts.reduce((own, { node, count }) => own + count * nodeWeight(indexed, w, node), 0),
-    indexed.unkeptOfPods(placed),
+  return missedWeights(indexed, placed).reduce(
+    (sum, { pods, nodes, taints }) => sum + pods + nodes + taints,
+    0,
   );
 }
 
-/** Preferred node affinity (plugin NodeAffinity), and taints `PreferNoSchedule` (TaintToleration). */
-export function nodeWeight({ nodes, workloads }: IndexedSnapshot, workload: number, node: number): number {
-  const { preferredNodes, tolerations } = workloads[workload];
-  const missed = preferredNodes.filter(({ preference }) => !matchesAnyTerm([preference], nodes[node]));
-  return missed.reduce(
-    (sum, { weight }) => sum + weight,
-    FULL_WEIGHT * unwelcoming(nodes[node].taints, tolerations),
-  );
+/** The weight of missed preferences, by kind. Each replica counts once for each that it misses. */
+export interface MissedWeights {
+  /** Soft spread constraints, and preferred pod affinity and anti-affinity. */
+  pods: number;
+  /** Preferred node affinity (plugin NodeAffinity). */
+  nodes: number;
+  /** Taints `PreferNoSchedule` (TaintToleration). */
+  taints: number;
+}
+
+/** @param placed [workload], as is the result */
+export function missedWeights(indexed: IndexedSnapshot, placed: readonly Placed[]): MissedWeights[] {
+  const missed = placed.map((counts, workload) => {
+    const total = (weight: typeof nodeWeight): number =>
+      counts.reduce((sum, { node, count }) => sum + count * weight(indexed, workload, node), 0);
+    return { pods: 0, nodes: total(affinityWeight), taints: total(taintWeight) };
+  });
+  indexed.unkeptOfPods(placed, (workload, weight) => {
+    missed[workload].pods += weight;
+  });
+  return missed;
+}
+
+/** The weight of the preferences that one replica misses on a node, whatever other replicas do. */
+export function nodeWeight(indexed: IndexedSnapshot, workload: number, node: number): number {
+  return affinityWeight(indexed, workload, node) + taintWeight(indexed, workload, node);
+}
+
+function affinityWeight({ nodes, workloads }: IndexedSnapshot, workload: number, node: number): number {
+  return workloads[workload].preferredNodes
+    .filter(({ preference }) => !matchesAnyTerm([preference], nodes[node]))
+    .reduce((sum, { weight }) => sum + weight, 0);
+}
+
+function taintWeight({ nodes, workloads }: IndexedSnapshot, workload: number, node: number): number {
+  return FULL_WEIGHT * unwelcoming(nodes[node].taints, workloads[workload].tolerations);
 }

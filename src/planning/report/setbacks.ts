@@ -14,17 +14,25 @@ const HIGH_LIMITS = 150;
 
 export function setbackWarnings(snapshot: Snapshot, plan: Plan): ReportWarning[] {
   if (plan.slots.length === 0 && plan.returnable.length === 0) return [];
-  const { preferences, memoryLimits, zones } = setbacksOf(snapshot, plan, rebalancedGroupOf);
+  const { preferences, preferredNodes, softTaints, memoryLimits, zones } = setbacksOf(
+    snapshot,
+    plan,
+    rebalancedGroupOf,
+  );
   const { before, after } = memoryLimits;
-  const subject = someOf(preferences, 300);
   const { preferencePrice } = plan.options;
-  return [
-    preferences.length > 0 && {
+  const lost = (workloads: readonly string[], cause?: string) =>
+    workloads.length > 0 && {
       code: 'spread-lost',
-      subject,
-      workloads: [...preferences],
+      ...(cause && { cause }),
+      subject: someOf(workloads, 300),
+      workloads: [...workloads],
       ...(preferencePrice !== undefined && { figures: { preferencePrice: Number(preferencePrice) } }),
-    },
+    };
+  return [
+    lost(preferences),
+    lost(preferredNodes, 'node-affinity-lost'),
+    lost(softTaints, 'soft-taint'),
     after > Math.max(before, HIGH_LIMITS) && {
       code: 'memory-limits',
       subject: 'memory',
