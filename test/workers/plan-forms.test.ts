@@ -75,6 +75,14 @@ test('the setting changes the form only for callers that state none', async () =
   expect(() => readSettings({ DEFAULT_PLAN_FORM: '3' })).toThrow('DEFAULT_PLAN_FORM');
 });
 
+test('a new server sends whole plans without a header, but not to an agent of 0.4', async () => {
+  const ask = start(readSettings({ KEYS: 'off', DEFAULT_PLAN_FORM: '0.6' }));
+  expect(await formOf(await ask('POST', '/v1/plans', { snapshot }))).toBe('0.5');
+  expect(await formOf(await ask('POST', '/v1/plans', { snapshot }, { 'User-Agent': 'restow-agent' }))).toBe(
+    '0.4',
+  );
+});
+
 test('a request keeps each stored exclusion that it does not mention', async () => {
   const ask = start();
   await ask('PUT', `${D}/snapshot`, snapshot);
