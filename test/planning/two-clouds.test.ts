@@ -123,6 +123,13 @@ test('a location is not taken for the region of its neighbour', () => {
   expect([...regions.values()]).toEqual(['us', 'us']);
 });
 
+test('a latency table that has both names of a region is read by the narrower', () => {
+  const nodes = [{ name: 'a', location: 'us-east-1a', labels: { [REGION]: 'us' } }];
+  const regionIn = (...names: string[]) => regionsOfLocations({ nodes, workloads: [] }, new Set(names));
+  expect(regionIn('us', 'us-east-1').get('us-east-1a')).toBe('us-east-1');
+  expect(regionIn('us').get('us-east-1a')).toBe('us');
+});
+
 test('nodes with guessed prices stay under their pseudonyms', () => {
   const pseudonyms = new Pseudonyms();
   const hidden = anonymized(snapshotOf(BESIDE_AWS), pseudonyms);

@@ -272,6 +272,44 @@ export const TWO_CLOUD_CASES: Record<string, CloudCase> = {
       expect(said(report)).not.toMatch(/last worker|ignore the region/);
     },
   },
+  "Hetzner's European locations share their load balancers": {
+    objects: list(
+      hetzner('f'),
+      hetzner('n', { region: 'nbg1' }),
+      hetzner('h', { region: 'hel1' }),
+      apps('f n h'),
+    ),
+    verify: (report) => {
+      removes(2)(report);
+      expect(causes(report)).not.toContain('last-region-node');
+    },
+  },
+  "Hetzner's other network zones do not": {
+    objects: list(
+      hetzner('f'),
+      hetzner('n', { region: 'nbg1' }),
+      hetzner('a', { region: 'ash' }),
+      anchors('a'),
+      apps('f n'),
+    ),
+    verify: (report) => expect(said(report)).toMatch(/eu-central loses its last worker.*--keep f/),
+  },
+  "a cluster in one cloud buys no other cloud's type": {
+    objects: list(aws('a1 a2'), apps('a1 a2', '3')),
+    prices: {
+      prices: [
+        { instanceType: 'm5.xlarge', pricePerHour: 0.192 },
+        { instanceType: 'm6a.xlarge', pricePerHour: 0.173 },
+        { instanceType: 'e2-standard-4', pricePerHour: 0.134 },
+      ],
+    },
+    catalog: true,
+    verify: (report) => {
+      const types = offers(report).map(({ labels }) => labels?.[TYPE]);
+      expect(types).toContain('m6a.xlarge');
+      expect(types).not.toContain('e2-standard-4');
+    },
+  },
   'a cordoned node can be the last worker': {
     objects: list(aws('a1', { spec: { unschedulable: true } }), google('g1'), apps('a1 g1')),
     verify: (report) => expect(causes(report)).toContain('last-region-node'),

@@ -197,6 +197,17 @@ n2-standard-2,east,linux,on-demand,2,8Gi,,0.1,
     expect((await plan(file(list(aws, web)), '--catalog', file(out))).cost.after).toBe('0.0963');
   });
 
+  test("knows k3s in a cloud by its type, and takes no other provider's flavour for a cloud's", async () => {
+    const on = (providerID: string, type: string) =>
+      file(list({ ...machine('a', type), spec: { providerID } }));
+    const k3s = on('k3s://a', 'Standard_D2_v5');
+    for (const flags of [[], ['--catalog']])
+      expect((await prices(base, k3s, ...flags, '-o', 'csv')).out).toMatch(
+        /^Standard_D2_v5,east,.*,0\.11,?$/m,
+      );
+    expect((await prices(base, on('openstack:///a', 'm5.large'), '-o', 'csv')).out).toMatch(/on-demand,+\n$/);
+  });
+
   test('leaves a file to fill in when the API refuses, and never overwrites it', async () => {
     const out = join(folder, 'prices.yaml');
     expect((await prices(`${base}/closed`, dump, '--out', out)).err).toMatch(
