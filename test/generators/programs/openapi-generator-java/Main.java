@@ -29,7 +29,7 @@ public class Main {
     System.out.printf(
         "%s %s %s %d%n",
         shop.getSnapshotDigest(),
-        shop.getCost().getSaved(),
+        shop.getBill().getWhole().getSaved(),
         shop.getSlots().get(0).getEmptied().get(0),
         shop.getRules().getNetwork().getCalls().size());
 

@@ -38,9 +38,12 @@ async function main() {
 
   const shop = await plans.createPlan({ planRequest: { snapshot } });
   console.log(
-    [shop.snapshotDigest, shop.cost.saved, shop.slots[0].emptied[0], shop.rules?.network?.calls?.length].join(
-      ' ',
-    ),
+    [
+      shop.snapshotDigest,
+      shop.bill?.whole?.saved,
+      shop.slots[0].emptied[0],
+      shop.rules?.network?.calls?.length,
+    ].join(' '),
   );
 
   for (const line of readFileSync(ANSWERS, 'utf8').trim().split('\n')) {
