@@ -66,7 +66,7 @@ test('a plan that takes the room of pending pods says so, and the flag keeps it'
   expect((await restow('plan', waiting(3))).text).toContain(
     'takes the room of 2 pending pods, of default/web. To keep it, set keepRoom (--keep-room).',
   );
-  expect((await plan(waiting(1))).warnings).toEqual([]);
+  expect((await plan(waiting(1))).warnings.map(({ cause }) => cause)).toEqual(['empty-nodes']);
   expect(await plan(waiting(3), '--keep-room')).toMatchObject({
     warnings: [],
     returnable: [],
