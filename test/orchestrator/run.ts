@@ -216,7 +216,8 @@ await runCases({
     const { workloads } = parse(readFileSync('examples/nomad/snapshot.yaml', 'utf8'));
     const { mode, memberOf } = workloads[1];
     const { plan } = await play({ ...shop(), workloads: [job('web', [...'abx'], { mode, memberOf })] }, {});
-    assert.deepEqual([plan.cost.after, plan.warnings], ['2', []]);
+    const causes = plan.warnings.map(({ cause }: { cause?: string }) => cause);
+    assert.deepEqual([plan.cost.after, causes], ['2', ['empty-nodes']]);
   },
 });
 await server.stop();
