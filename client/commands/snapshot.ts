@@ -1,5 +1,6 @@
 import { counted } from '../../src/model/values/counted.ts';
 import { isNodeNote } from '../../src/model/warnings/node-notes.ts';
+import { brokenNodesIn } from '../../src/planning/broken-nodes.ts';
 import { keepPseudonyms } from '../anonymous/pseudonyms.ts';
 import { anonymized } from '../anonymous/snapshot.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
@@ -45,6 +46,7 @@ ${flagHelp(FLAGS)}`,
 function table({ snapshot, immovable, pending }: ClusterState): string {
   const { nodes, workloads, currency = 'USD' } = snapshot;
   const replicas = replicasByNode(snapshot);
+  const broken = brokenNodesIn(snapshot);
   const rows = nodes.map(
     ({ name, location = '', pricePerHour, allocatable, unschedulable, removableReason }) => [
       name,
@@ -53,7 +55,10 @@ function table({ snapshot, immovable, pending }: ClusterState): string {
       String(allocatable['cpu'] ?? ''),
       String(allocatable['memory'] ?? ''),
       String(replicas.get(name) ?? 0),
-      [unschedulable && 'cordoned', removableReason && `kept (${removableReason})`]
+      [
+        unschedulable && (broken.has(name) ? 'broken' : 'cordoned'),
+        removableReason && `kept (${removableReason})`,
+      ]
         .filter(Boolean)
         .join(', '),
     ],

@@ -8,6 +8,7 @@ import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { peakedResources } from '../../src/model/replicas/peaks.ts';
 import { refKey, type Workload } from '../../src/model/snapshot.ts';
+import { withBrokenNodesOpen } from '../../src/planning/broken-nodes.ts';
 import type { Obstacle } from '../../src/planning/drain/obstacles.ts';
 import { flagName } from '../../src/planning/settings/flags.ts';
 
@@ -69,6 +70,10 @@ export const WAIVERS: readonly Waiver[] = [
       const paths = snapshot.paths?.filter((path) => !names.has(pathName(path)));
       return { snapshot: { ...snapshot, calls, paths }, options };
     },
+  },
+  {
+    rules: ['node-broken'],
+    lift: ({ snapshot, options }) => ({ snapshot: withBrokenNodesOpen(snapshot), options }),
   },
 ];
 

@@ -56,9 +56,11 @@ export function difference(
   const emptied = [
     ...new Set(slots.flatMap((slot) => slot.emptied)).difference(new Set(shortfall?.staying)),
   ].filter((node) => !options?.keep?.nodes.includes(node) || options.drain?.nodes.includes(node));
+  // The saving that is shown here leaves out the nodes that are empty already.
   const relevant = warnings.filter(
     ({ code, cause = code }) =>
-      cause !== 'stale-names' && !(options?.evacuate && NOT_OF_EVACUATION.includes(cause)),
+      !['stale-names', 'empty-nodes'].includes(cause) &&
+      !(options?.evacuate && NOT_OF_EVACUATION.includes(cause)),
   );
   return `${[
     ...textTable([

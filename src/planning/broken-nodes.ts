@@ -3,9 +3,26 @@
 import { byName } from '../model/replicas/placement.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { notedNodes } from '../model/warnings/node-notes.ts';
+import { withNote } from '../model/warnings/request-notes.ts';
 import { joined, type Remedy } from '../reasons/remedies.ts';
 
 export const IGNORE_FAULTS: Remedy = joined([{ unpin: ['node-broken'] }]);
+
+/** Tells the checks and runs of a plan that was made with the override to read the cluster the same way. */
+export function withFaultNote(snapshot: Snapshot, unpin: readonly string[] = []): Snapshot {
+  return unpin.includes('node-broken')
+    ? withNote(snapshot, 'faults-ignored', 'node-broken', 'Pods may move to nodes that look broken.')
+    : snapshot;
+}
+
+/** Opens the nodes that are unschedulable only because they look broken. */
+export function withBrokenNodesOpen(snapshot: Snapshot): Snapshot {
+  const broken = brokenNodesIn(snapshot);
+  const nodes = snapshot.nodes.map((node) =>
+    broken.has(node.name) ? { ...node, unschedulable: false } : node,
+  );
+  return withFaultNote({ ...snapshot, nodes }, ['node-broken']);
+}
 
 /** Each node's name with its signs, such as `n1 (KernelDeadlock=True)`, by name. */
 export function brokenNodesIn(snapshot: Snapshot): Map<string, string> {

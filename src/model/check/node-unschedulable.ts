@@ -2,7 +2,7 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule node-unschedulable: nothing arrives on a node that is cordoned or about to go. Stricter than Kubernetes' plugin
+ * Rule node-unschedulable: nothing arrives on a node that is cordoned, about to go or broken. Stricter than Kubernetes' plugin
  * NodeUnschedulable, which a toleration switches off. Excess 1 per node and slot.
  */
 export function nodeUnschedulable({ deployment: { nodes }, replay }: CheckContext): Violation[] {
@@ -10,7 +10,7 @@ export function nodeUnschedulable({ deployment: { nodes }, replay }: CheckContex
     carried.flatMap(({ to, move: { replica } }): Violation[] => {
       const { name, unschedulable } = nodes[to];
       if (!unschedulable) return [];
-      const message = `${replica} moves to ${name}, which is unschedulable`;
+      const message = `${replica} moves to ${name}, which is unschedulable (cordoned, leaving or broken)`;
       return [{ rule: 'node-unschedulable', slot: index + 1, subject: name, excess: '1', message }];
     }),
   );

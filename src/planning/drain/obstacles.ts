@@ -12,7 +12,7 @@ import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.
 import { counted } from '../../model/values/counted.ts';
 import type { Rule, Violation } from '../../model/violation.ts';
 import { ruleRemedy } from '../../reasons/remedies.ts';
-import { brokenNodesIn, IGNORE_FAULTS } from '../broken-nodes.ts';
+import { brokenNodesIn, IGNORE_FAULTS, withBrokenNodesOpen } from '../broken-nodes.ts';
 import type { Risk } from '../report/format.ts';
 import { plain, sentence, someOf } from '../report/wording.ts';
 import type { Solved } from '../solve-request.ts';
@@ -148,10 +148,7 @@ function tryWithBrokenNodes(
   const broken = brokenNodesIn(snapshot);
   for (const name of options.drain?.nodes ?? []) broken.delete(name);
   if (broken.size === 0) return [closed, snapshot, []];
-  const nodes = snapshot.nodes.map((node) =>
-    broken.has(node.name) ? { ...node, unschedulable: false } : node,
-  );
-  const opened = { ...snapshot, nodes };
+  const opened = withBrokenNodesOpen(snapshot);
   const trial = tryDrain(opened, options);
   const gain =
     closed.unplaced.length - trial.unplaced.length || closed.violations.length - trial.violations.length;
