@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { Journal, type RunSpec } from '../../../client/execute/journal/journal.ts';
+import { hasCalls } from '../../../client/execute/plan/broken-limits.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 test('the usage of 150,000 pods on 5,000 nodes fits, survives a repair, and goes with the journal', async () => {
@@ -20,7 +21,10 @@ test('the usage of 150,000 pods on 5,000 nodes fits, survives a repair, and goes
   await expect(Journal.begin(store.kube, other, { run: 'second', epoch: 2, slot: 0 })).rejects.toThrow();
   for (const each of store.all('configmaps')) expect(JSON.stringify(each).length).toBeLessThan(2 ** 20);
   const journal = await Journal.read(store.kube);
+  // Once the facts show no calls, a batch may go on without a workload that fails.
+  expect(journal && hasCalls(journal.runSpec)).toBe(true);
   await journal?.loadFacts();
+  expect(journal && hasCalls(journal.runSpec)).toBe(false);
   expect(JSON.stringify(journal?.runSpec.rules) === JSON.stringify(run.rules)).toBe(true);
   await journal?.end();
   expect(store.all('configmaps')).toEqual([]);

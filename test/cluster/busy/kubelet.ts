@@ -23,10 +23,17 @@ const LONG_NAME = 'checkout-production-eu-west-payment-gateway-dispatcher';
 
 /** What real kubelets do and kwok's stages imitate. */
 export const KUBELET: readonly Scenario[] = [
-  ...(['scale', 'adopt', 'recreate', 'evict'] as const).map(
-    (method): Scenario => ({
-      name: `a kubelet refuses the new pod of a move by ${method}: the run says why, cleans up and takes another target`,
-      snapshot: sceneOf(method === 'recreate' || method === 'evict' ? 'recreate' : 'surge'),
+  ...(
+    [
+      ['scale', 'surge'],
+      ['adopt', 'surge'],
+      ['recreate', 'recreate'],
+      ['evict', 'recreate'],
+    ] as const
+  ).map(
+    ([method, mode]): Scenario => ({
+      name: `a kubelet refuses the new pod of a move by ${method}: the run says why, cleans up and ${mode === 'surge' ? 'takes another target' : 'restarts it no more'}`,
+      snapshot: sceneOf(mode),
       customize: refusedOnB,
       async play(user) {
         await user.api.patch('/api/v1/nodes/c', {
@@ -35,12 +42,14 @@ export const KUBELET: readonly Scenario[] = [
         await user.plan('--allow-recreate');
         await user.api.patch('/api/v1/nodes/c', { spec: { taints: null } });
         const ended = await user.apply(method === 'adopt' || method === 'evict' ? ['--adopt'] : []);
+        // Without a gate, the scheduler may choose c before the undo opens a.
+        const isMoved = method === 'evict' ? (await user.pods())[0].spec.nodeName === 'c' : mode === 'surge';
         assertExit(
           ended,
-          0,
+          isMoved ? 0 : 1,
           /the kubelet of b did not run default\/web-\S+: SysctlForbidden, Pod was rejected/,
         );
-        await user.assertOn('c');
+        await user.assertOn(isMoved ? 'c' : 'a');
         const { items } = await user.api.get<List<Pod>>(DEFAULT_PODS);
         assert.deepEqual(
           items.filter(({ status, metadata }) => status?.phase === 'Failed' && !metadata.deletionTimestamp),
