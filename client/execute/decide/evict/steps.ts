@@ -50,7 +50,7 @@ function undoOne(
   const successor = successorOf(group, podMove, live);
   if (successor === undefined) return DONE;
   if (!(isReady(successor) || fatalReason(successor) || isQuiet)) return WAIT;
-  return replicas > 1 && successor.spec?.nodeName ? markInUndo(successor, podMove) : DONE;
+  return successor.spec?.nodeName ? markInUndo(successor, podMove) : DONE;
 }
 
 /** A StatefulSet's successor has the original's name, and an operator's may. Otherwise it is the youngest pod. */
