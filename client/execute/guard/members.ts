@@ -4,6 +4,7 @@ import { hasPrimaryLabel, isPrimaryAmong } from '../../../src/kubernetes/pods/ro
 import { majorityLimit } from '../../../src/model/replicas/replicated-groups.ts';
 import type { BatchContext } from '../context.ts';
 import { Conflict } from '../errors.ts';
+import { BACK } from '../names.ts';
 import { BY, lookUp } from '../observe/indexes.ts';
 import { nodeNamed } from '../observe/nodes.ts';
 import { isLive, isReady, isSealedPod, moveOf, nameOf, uidOf } from '../observe/pods.ts';
@@ -47,7 +48,7 @@ export function gatheredByScheduler(
   groups: readonly Group[],
 ): string[] {
   const moves = new Map(groups.flatMap(({ errands }) => errands.map((each) => [each.id, each] as const)));
-  const moveFor = (pod: Pod) => moves.get(moveOf(pod)?.replace(/\.back$/, '') ?? '');
+  const moveFor = (pod: Pod) => moves.get(moveOf(pod)?.replace(BACK, '') ?? '');
   const places = {
     node: (name = '') => name,
     zone: (name = '') => nodeNamed(batch.nodes.all, name)?.metadata?.labels?.['topology.kubernetes.io/zone'],

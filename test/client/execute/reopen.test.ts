@@ -48,6 +48,22 @@ test('a pod that the scheduler still refuses gets the next node', async () => {
 });
 
 test.each([
+  ['a replacement whose batch is about to fail', 'run/1.0', 25, []],
+  ['a pod that was sent back', 'run/1.0.back', 1, ['a']],
+  ['a replacement that no client has withdrawn', 'run/1.0', 130, ['a']],
+])('for %s, with the move %s and %i seconds old, the open nodes are %j', async (_, move, ageS, expected) => {
+  const starved = pending('1');
+  const metadata = {
+    ...starved.metadata,
+    annotations: { 'restow.dev/move': move },
+    creationTimestamp: new Date(Date.now() - 1000 * ageS).toISOString(),
+  };
+  const store = new MemoryKube(emptied('a'), { ...starved, metadata });
+  await reopenEmptied(store.kube, quiet);
+  expect(open(store)).toEqual(expected);
+});
+
+test.each([
   ['a person cordoned', emptied('a', { labels: {} })],
   [
     'a person cordoned again',
