@@ -7,3 +7,8 @@ test("the agent accepts the guide's local configuration", () => {
   const text = /echo '(.*)' > agent.yaml/.exec(readFileSync('docs/guides/agent.md', 'utf8'))?.[1] ?? '';
   expect(Config.parse(parse(text))).toMatchObject({ mode: 'report' });
 });
+
+test("the guide's command that allows restarts also lets the agent see a slow start", () => {
+  const commands = readFileSync('docs/guides/agent.md', 'utf8').match(/--set \S*policy\.restarts=\S*/g);
+  expect(commands).toEqual([expect.stringContaining('podEvents.enabled=true')]);
+});
