@@ -7,11 +7,11 @@ import type { Site } from '../marks/site.ts';
 import type { LivePod } from '../ordinary/cluster.ts';
 import type { Scene } from '../rules/scene.ts';
 import { type ApiServer, factsOf } from './api-server.ts';
-import { makeChange } from './changes.ts';
+import { fill, makeChange } from './changes.ts';
 import type { Disturbance, Drawn, Moment, Signal, StartFailure } from './drawn.ts';
 import type { Gate, History } from './history.ts';
 import { Kubelets } from './kubelets.ts';
-import { isReplacement, slotUnderWay } from './state.ts';
+import { isReplacement, openMoves, slotUnderWay } from './state.ts';
 
 export const NOTICE = { spec: { taints: [{ key: 'cloud.example/terminating', effect: 'NoSchedule' }] } };
 
@@ -30,6 +30,8 @@ export class Disturbances {
   readonly #server: ApiServer;
   readonly #waiting: Set<Disturbance>;
   #failing: Extract<Disturbance, { do: 'fail' }> | undefined;
+  /** The pods of StatefulSets that a kubelet has refused, each with its node. */
+  readonly #refused = new Set<string>();
   #isOver = false;
 
   constructor(scene: Scene, drawn: Drawn, history: History, server: ApiServer) {
@@ -115,10 +117,20 @@ export class Disturbances {
         this.#server.blip = { ...event };
         break;
       case 'change':
-        this.#history.note('change', { change: event.change, app: event.app, node: event.node });
+        this.#history.note('change', {
+          change: event.change,
+          app: event.app,
+          node: event.change === 'lost-node' ? event.node : this.target,
+        });
         // An owner who scales states the whole count, which takes the place of Restow's.
         if (event.change.startsWith('scale')) this.#server.extra.delete(event.app);
         makeChange(this.#scene, event, this.target);
+        break;
+      case 'block':
+        this.#blockRestart(event);
+        break;
+      case 'squeeze':
+        this.#squeeze();
         break;
       case 'outage':
         this.#failNodes(event);
@@ -126,6 +138,34 @@ export class Disturbances {
       case 'slow':
         site.cluster.startMsOf = () => 1000 * event.startS;
     }
+  }
+
+  #blockRestart({ how, cordonsSource }: Extract<Disturbance, { do: 'block' }>): void {
+    const { site } = this.#scene;
+    const { pod, app = '' } = this.#history.all('stop').findLast(({ isNeeded }) => isNeeded) ?? {};
+    const move = openMoves(this.#scene).find(({ replica }) => replica === pod);
+    if (move === undefined) return;
+    const block = (change: typeof how, node: string): void => {
+      if (!site.nodes().includes(node)) return;
+      this.#history.note('change', { change, app, node });
+      if (change === 'fill') fill(this.#scene, node);
+      // Only a node that was uncordoned first shows that the cordon is the person's.
+      else for (const isCordoned of [false, true]) site.cordon(node, isCordoned);
+    };
+    block(how, move.to);
+    if (cordonsSource) block('cordon', move.from);
+  }
+
+  #squeeze(): void {
+    const { apps } = this.#scene.site.cluster;
+    const moves = openMoves(this.#scene);
+    const node = moves.at(-1)?.to;
+    if (node === undefined) return;
+    const needed = moves
+      .filter(({ to }) => to === node)
+      .reduce((sum, { workload }) => sum + (apps.get(workload.split(/[/#]/)[1])?.cpu ?? 0), 0);
+    this.#history.note('change', { change: 'fill', app: '', node });
+    fill(this.#scene, node, needed - 1);
   }
 
   #failNodes({ of, where, choice, staleS, forS }: Extract<Disturbance, { do: 'outage' }>): void {
@@ -166,9 +206,13 @@ export class Disturbances {
       facts.node === this.target && 'target',
       !this.#drawn.apps[app.name]?.[0].includes(facts.node) && 'elsewhere',
     ];
-    // The model's controllers would replace a rejected pod without end, because they have no back-off.
-    const isSpared =
-      (sparesOwners || how === 'rejected') && !(isReplacement(pod) && app.kind === 'Deployment');
-    return where.split(' ').every((place) => places.includes(place)) && !isSpared ? how : undefined;
+    if (!where.split(' ').every((place) => places.includes(place))) return undefined;
+    if (isReplacement(pod) && app.kind === 'Deployment') return how;
+    if (sparesOwners || how !== 'rejected') return sparesOwners ? undefined : how;
+    // The model's controllers have no back-off, so they would replace a rejected pod without end.
+    const key = `${facts.pod} ${facts.node}`;
+    if (app.kind !== 'StatefulSet' || this.#refused.has(key)) return undefined;
+    this.#refused.add(key);
+    return how;
   }
 }

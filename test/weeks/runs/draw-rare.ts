@@ -39,6 +39,38 @@ function withLastStop(drawn: Drawn, { pick, chance }: Random): Drawn {
   return { ...drawn, removes, events: [...events.filter((event) => !/pause|switch/.test(event.do)), stop] };
 }
 
+/** In a crowd, the batch finds a target full, instead of or beside the workload that fails. */
+function withFullTarget(drawn: Drawn, { chance }: Random): Drawn {
+  if (!('small0' in drawn.apps) || !chance(0.5)) return drawn;
+  const events = chance(0.5) ? drawn.events : drawn.events.filter((event) => event.do !== 'fail');
+  return { ...drawn, events: [...events, { at: 'batch', do: 'squeeze' }] };
+}
+
+/** The first pod that restarts loses its target while it stops, or the kubelets of other nodes refuse it. */
+function withLostRestart(drawn: Drawn, { pick, chance }: Random): Drawn {
+  const { apps, events, settings, sweeper } = drawn;
+  const stores = Object.keys(apps).filter((name) => apps[name][2]?.kind === 'StatefulSet');
+  if (stores.length === 0 || !settings.allowRecreate || !chance(0.25)) return drawn;
+  const event: Disturbance = chance(0.3)
+    ? { at: 'start', do: 'fail', how: 'rejected', where: `${pick(stores)} elsewhere` }
+    : {
+        at: 'eviction',
+        afterS: 1,
+        do: 'block',
+        how: pick(['fill', 'cordon'] as const),
+        cordonsSource: chance(0.4),
+      };
+  return {
+    ...drawn,
+    sweeper: chance(0.6) ? 'gates' : sweeper,
+    events: [...events.filter((each) => each.do !== event.do), event],
+  };
+}
+
 export function withRareEvents(drawn: Drawn, seed: number): Drawn {
-  return withLastStop(withCrowd(drawn, random(seed + 700_000_000)), random(seed + 800_000_000));
+  // Each has its own generator, so that a new one changes only the runs that draw it.
+  return [withCrowd, withLastStop, withFullTarget, withLostRestart].reduce(
+    (each, add, i) => add(each, random(seed + (7 + i) * 100_000_000)),
+    drawn,
+  );
 }

@@ -27,15 +27,16 @@ export type StartFailure = (typeof FAILURES)[number];
 export type Blip = 'webhook' | 'api' | 'lost-answer';
 export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'kill';
 
-/** A step of the person, the first broken limit or eviction, the last slot's start, or the run's nth new pod, restart or write. */
+/** A step of the person, the first broken limit or eviction, the first batch's or the last slot's start, or the run's nth new pod, eviction, restart or write. */
 export type Moment =
   | 'plan'
   | 'start'
   | 'stopped'
   | 'split'
   | 'eviction'
+  | 'batch'
   | 'last slot'
-  | `${'pod' | 'restart' | 'write'} ${number}`;
+  | `${'pod' | 'eviction' | 'restart' | 'write'} ${number}`;
 
 export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
   | {
@@ -65,6 +66,10 @@ export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
       readonly forS?: number | undefined;
     }
   | { readonly do: 'slow'; readonly startS: number }
+  /** Takes the target of the pod that was last evicted. With `cordonsSource`, a person also cordons its old node. */
+  | { readonly do: 'block'; readonly how: 'fill' | 'cordon'; readonly cordonsSource?: boolean }
+  /** Leaves one target too little room for the last of the slot's pods. */
+  | { readonly do: 'squeeze' }
 );
 
 interface Settings {

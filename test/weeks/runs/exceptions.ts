@@ -11,6 +11,7 @@ export const EXCEPTIONS = {
   evictionRound: [RUNS, 'The evictions that it sends together count as one slot'],
   waivesLimits: [MAINTENANCE, 'it waives these limits if they block the move'],
   failedSuccessor: [RUNS, 'if its replacement fails'],
+  mustEmpty: [RUNS, 'to leave a node that you drain or evacuate'],
   unseenWork: [RUNS, 'That needs the permission to list Events'],
   longWork: [RUNS, 'It gets up to an hour'],
   budgetBlocks: [RUNS, 'no disruption budget refuses its eviction'],

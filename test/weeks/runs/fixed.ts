@@ -53,6 +53,15 @@ export function fixed(
   return { name, drawn, check };
 }
 
+/** Adds a check to a case. */
+export function also({ name, drawn, check }: Case, further: (history: History) => void): Case {
+  const both = (history: History): void => {
+    check(history);
+    further(history);
+  };
+  return { name, drawn, check: both };
+}
+
 export function fail(where: string, how: StartFailure = 'ImagePullBackOff'): Disturbance {
   return { at: 'start', do: 'fail', where, how };
 }

@@ -4,7 +4,7 @@ import type { Drawn } from './drawn.ts';
 import type { Finding } from './exceptions.ts';
 import type { Entry, History } from './history.ts';
 import { CALLS, heldCalls, statedCalls } from './network.ts';
-import { failsToBegin, isGivenUp, kindOf, type RunPromise } from './promises.ts';
+import { failsToBegin, isGivenUp, kindOf, type RunPromise, straysToSource } from './promises.ts';
 import type { State } from './state.ts';
 
 function sum(values: readonly number[]): number {
@@ -138,6 +138,12 @@ function* keepsRoom(history: History, { by, goal, removes }: Drawn): Iterable<Fi
     yield ['a node is given up that the pods of a failed node need'];
 }
 
+function* reopens(history: History, { sweeper }: Drawn): Iterable<Finding> {
+  // After a run, only the sweeper opens nodes.
+  if (sweeper && history.last('end')?.withheld.length)
+    yield ['a pod stays Pending beside a cordon of Restow'];
+}
+
 function* rollsBack(history: History, { by, goal, sequel, nodes }: Drawn): Iterable<Finding> {
   const [[start], exit] = [history.all('command'), history.untilRest.last('exit')];
   if (exit?.name !== 'rollback' || sequel !== 'rollback' || exit.code === 'killed') return;
@@ -197,6 +203,7 @@ function* savesTheRest(history: History, drawn: Drawn): Iterable<Finding> {
       'a planned node stays in use',
       {
         repaired: hasFailed && (hosts(broken) || hosts(tied)),
+        unsteered: straysToSource(history, drawn),
         pausesOnFailure: by === 'apply' && hasFailed && rest.hasRun,
         unseenWork: drawn.hidesEvents && history.all('placed').some(({ workS }) => workS > 600),
         poolBudget: poolBudget === '0' || (poolBudget && hosts(tied)),
@@ -235,7 +242,10 @@ function* servesGoal(history: History, drawn: Drawn): Iterable<Finding> {
     `the goal ${goal} is missed`,
     goal === 'hybrid'
       ? { pausesOnLimit: exit.hasRun, brokenByOthers: movedByOthers(during, CALLS.flat()) }
-      : { repaired: losesRoom(history) || during.failedStarts.length > 0 },
+      : {
+          repaired: losesRoom(history) || during.failedStarts.length > 0,
+          unsteered: straysToSource(history, drawn),
+        },
   ];
 }
 
@@ -243,6 +253,7 @@ export const RULES: Record<string, RunPromise> = {
   keepsSettings,
   keepsLimits,
   keepsRoom,
+  reopens,
   rollsBack,
   servesGoal,
   savesTheRest,

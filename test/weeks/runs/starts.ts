@@ -5,7 +5,7 @@ import type { App } from '../ordinary/apps.ts';
 import { type Apps, PINNED } from '../rules/scene.ts';
 import { STORE } from './draw.ts';
 import type { Drawn, Traits } from './drawn.ts';
-import { type Case, type Expected, fail, fixed } from './fixed.ts';
+import { also, type Case, type Expected, fail, fixed } from './fixed.ts';
 import type { History } from './history.ts';
 import { DATABASE_CALL } from './network.ts';
 
@@ -14,14 +14,6 @@ const TOGETHER = { nodesPerSlot: 2 };
 
 function database(node: string, more: Partial<App> = {}): Apps {
   return { db: [node, 1000, { ...STORE, hasClaim: 'regional', ...more }] };
-}
-
-function also({ name, drawn, check }: Case, further: (history: History) => void): Case {
-  const both = (history: History): void => {
-    check(history);
-    further(history);
-  };
-  return { name, drawn, check: both };
 }
 
 /** The whole minutes from the first eviction of db to each later one. */
