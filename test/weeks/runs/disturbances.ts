@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import type { ConfigMap } from 'kubernetes-types/core/v1';
 import { pause } from '../../../client/commands/pause.ts';
-import { isUp } from '../cluster.ts';
+import { isUp, nameOf } from '../cluster.ts';
 import type { Site } from '../marks/site.ts';
 import type { LivePod } from '../ordinary/cluster.ts';
 import type { Scene } from '../rules/scene.ts';
@@ -129,6 +129,9 @@ export class Disturbances {
       case 'block':
         this.#blockRestart(event);
         break;
+      case 'break':
+        this.#breakNode(event.node);
+        break;
       case 'squeeze':
         this.#squeeze();
         break;
@@ -154,6 +157,14 @@ export class Disturbances {
     };
     block(how, move.to);
     if (cordonsSource) block('cordon', move.from);
+  }
+
+  #breakNode(name: string): void {
+    const { cluster, store } = this.#scene.site;
+    const fault = { type: 'NetworkingReady', status: 'False', lastTransitionTime: new Date().toISOString() };
+    this.#history.note('broken', { node: name });
+    for (const { status, ...node } of cluster.nodes.filter((each) => nameOf(each) === name))
+      store.put({ ...node, status: { ...status, conditions: [...(status?.conditions ?? []), fault] } });
   }
 
   #squeeze(): void {
@@ -197,6 +208,7 @@ export class Disturbances {
 
   #faultOf({ pod, app }: LivePod): StartFailure | undefined {
     const facts = factsOf(pod);
+    if (this.#history.last('broken')?.node === facts.node) return 'ContainerCreating';
     const { how, where = '', sparesOwners } = this.#failing ?? {};
     const places = [
       'all',

@@ -67,9 +67,16 @@ function withLostRestart(drawn: Drawn, { pick, chance }: Random): Drawn {
   };
 }
 
+/** A node breaks before the plan is made, or before it is applied. */
+function withBrokenNode(drawn: Drawn, { pick, chance }: Random): Drawn {
+  if (!chance(0.1)) return drawn;
+  const node = pick('x' in drawn.nodes ? [...'xy'] : Object.keys(drawn.nodes));
+  return { ...drawn, events: [...drawn.events, { at: pick(['plan', 'start'] as const), do: 'break', node }] };
+}
+
 export function withRareEvents(drawn: Drawn, seed: number): Drawn {
   // Each has its own generator, so that a new one changes only the runs that draw it.
-  return [withCrowd, withLastStop, withFullTarget, withLostRestart].reduce(
+  return [withCrowd, withLastStop, withFullTarget, withLostRestart, withBrokenNode].reduce(
     (each, add, i) => add(each, random(seed + (7 + i) * 100_000_000)),
     drawn,
   );

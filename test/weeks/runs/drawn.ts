@@ -68,6 +68,8 @@ export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
   | { readonly do: 'slow'; readonly startS: number }
   /** Takes the target of the pod that was last evicted. With `cordonsSource`, a person also cordons its old node. */
   | { readonly do: 'block'; readonly how: 'fill' | 'cordon'; readonly cordonsSource?: boolean }
+  /** A node stays Ready, but shows a fault and starts no pod. */
+  | { readonly do: 'break'; readonly node: string }
   /** Leaves one target too little room for the last of the slot's pods. */
   | { readonly do: 'squeeze' }
 );

@@ -19,6 +19,8 @@ export const EXCEPTIONS = {
   givenUp: [RUNS, 'or you abort or roll back'],
   evidence: [RUNS, "becomes Ready on the restart's target"],
   noWayBack: [RUNS, 'if its old node can take it'],
+  schedulersChoice: [RUNS, 'Without a gate, it may land on a broken node'],
+  avoidsTarget: [RUNS, 'avoids that target node'],
   noClient: [RUNS, 'The return needs a running command or agent'],
   sweptDrain: [RUNS, 'a drained node stays cordoned'],
   failsToBegin: [RUNS, 'Repeat a command that cannot reach the API server as it begins'],

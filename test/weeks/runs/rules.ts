@@ -4,7 +4,14 @@ import type { Drawn } from './drawn.ts';
 import type { Finding } from './exceptions.ts';
 import type { Entry, History } from './history.ts';
 import { CALLS, heldCalls, statedCalls } from './network.ts';
-import { failsToBegin, isGivenUp, kindOf, type RunPromise, straysToSource } from './promises.ts';
+import {
+  failsToBegin,
+  isGivenUp,
+  kindOf,
+  type RunPromise,
+  straysToBroken,
+  straysToSource,
+} from './promises.ts';
 import type { State } from './state.ts';
 
 function sum(values: readonly number[]): number {
@@ -138,6 +145,19 @@ function* keepsRoom(history: History, { by, goal, removes }: Drawn): Iterable<Fi
     yield ['a node is given up that the pods of a failed node need'];
 }
 
+function* sparesBrokenNode(history: History, { by }: Drawn): Iterable<Finding> {
+  const broken = history.last('broken');
+  for (const start of history.after(broken).all('placed')) {
+    if (start.node !== broken?.node) continue;
+    const stops = history.before(start).all('stop');
+    if (start.isSteered || stops.some(({ pod, isNeeded }) => pod === start.pod && isNeeded))
+      yield [
+        'a pod moves to a broken node',
+        { evictsRest: by === 'evict-rest', schedulersChoice: straysToBroken(history, start) },
+      ];
+  }
+}
+
 function* reopens(history: History, { sweeper }: Drawn): Iterable<Finding> {
   // After a run, only the sweeper opens nodes.
   if (sweeper && history.last('end')?.withheld.length)
@@ -159,7 +179,10 @@ function* rollsBack(history: History, { by, goal, sequel, nodes }: Drawn): Itera
 }
 
 function losesRoom(history: History): boolean {
-  return history.has('died', 'notice') || history.all('change').some(({ change }) => change !== 'new-node');
+  return (
+    history.has('died', 'notice', 'broken') ||
+    history.all('change').some(({ change }) => change !== 'new-node')
+  );
 }
 
 /** A fault of some workloads may cost only their own nodes, once the person has resumed or the agent has had another day. */
@@ -204,6 +227,7 @@ function* savesTheRest(history: History, drawn: Drawn): Iterable<Finding> {
       {
         repaired: hasFailed && (hosts(broken) || hosts(tied)),
         unsteered: straysToSource(history, drawn),
+        avoidsTarget: untilRest.failedStarts.some(({ failure }) => failure === 'rejected'),
         pausesOnFailure: by === 'apply' && hasFailed && rest.hasRun,
         unseenWork: drawn.hidesEvents && history.all('placed').some(({ workS }) => workS > 600),
         poolBudget: poolBudget === '0' || (poolBudget && hosts(tied)),
@@ -253,6 +277,7 @@ export const RULES: Record<string, RunPromise> = {
   keepsSettings,
   keepsLimits,
   keepsRoom,
+  sparesBrokenNode,
   reopens,
   rollsBack,
   servesGoal,
