@@ -16,7 +16,7 @@ export const EXCEPTIONS = {
   longWork: [RUNS, 'It gets up to an hour'],
   budgetBlocks: [RUNS, 'no disruption budget refuses its eviction'],
   poolBudget: [AGENT, "respects each NodePool's disruption budgets"],
-  givenUp: [RUNS, 'or you abort or roll back'],
+  givenUp: [RUNS, 'you abort or roll back'],
   evidence: [RUNS, "becomes Ready on the restart's target"],
   noWayBack: [RUNS, 'if its old node can take it'],
   schedulersChoice: [RUNS, 'Without a gate, it may land on a broken node'],
