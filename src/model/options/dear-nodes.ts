@@ -1,0 +1,92 @@
+/** Finds the dear nodes of a pool, which must not set the price of a move for its cheap ones. */
+import { minBigint, money } from '../decimal.ts';
+import { resourceUnits } from '../quantity.ts';
+import { countsOf } from '../replicas/placement.ts';
+import { requiredTerms, taintsByChoice } from '../scheduling/node-selection.ts';
+import type { Node, Snapshot } from '../snapshot.ts';
+import { devicesOf, mayShrink } from './separate-pools.ts';
+
+/** Nodes that run less than one in so many of a pool's replicas do not make the others dear. */
+const FEW_REPLICAS = 10;
+/** A node is dear beside others of its purpose if it costs more than this multiple of their mean price. */
+const DEAR_FACTOR = 5n;
+
+interface Host {
+  readonly node: Node;
+  readonly price: bigint;
+  readonly replicas: number;
+  /** Equal for nodes with the same taints and devices, on which most replicas select their nodes alike. */
+  readonly purpose: string;
+}
+
+/**
+ * One replica that tolerates every taint joins GPU nodes to general ones, and so does a missing taint. So a pool is split
+ * by purpose, and the cheapest part that can shrink says what a usual node costs at most.
+ * @param sources the nodes that a plan could empty
+ * @returns for a pool with a price above 0, the highest price of a node that is not dear
+ */
+export function usualPriceLimit(
+  snapshot: Snapshot,
+  sources: ReadonlySet<string>,
+): (pool: readonly Node[]) => bigint {
+  const hostOf = hostsOf(snapshot, sources);
+  return (pool) => {
+    const hosts = pool.flatMap(({ name }) => hostOf.get(name) ?? []);
+    const all = replicasOn(hosts);
+    const parts = [...Map.groupBy(hosts, ({ purpose }) => purpose).values()];
+    const large = parts.filter((part) => FEW_REPLICAS * replicasOn(part) >= all);
+    const nodesOf = (part: readonly Host[]): Node[] => part.map(({ node }) => node);
+    const shrinking =
+      large.length < 2 ? large : large.filter((part) => mayShrink(snapshot, nodesOf(part), sources));
+    const deciding = [shrinking, large].find(({ length }) => length > 0) ?? [hosts];
+    return deciding.map(highestUsualPrice).reduce(minBigint);
+  };
+}
+
+/** Large hosts need neither a taint nor a device, so only their price tells them apart. */
+function highestUsualPrice(hosts: readonly Host[]): bigint {
+  const ascending = hosts.toSorted((a, b) => Number(a.price - b.price));
+  const all = replicasOn(hosts);
+  let [total, replicas] = [0n, 0];
+  for (const [cheaper, host] of ascending.entries()) {
+    if (FEW_REPLICAS * replicas >= all && host.price * BigInt(cheaper) > DEAR_FACTOR * total)
+      return ascending[cheaper - 1].price;
+    total += host.price;
+    replicas += host.replicas;
+  }
+  return ascending[ascending.length - 1].price;
+}
+
+function replicasOn(hosts: readonly Host[]): number {
+  return hosts.reduce((sum, { replicas }) => sum + replicas, 0);
+}
+
+/** The sources with a price above 0, by name. */
+function hostsOf({ nodes, workloads }: Snapshot, sources: ReadonlySet<string>): Map<string, Host> {
+  const selections = new Map(nodes.map(({ name }) => [name, new Map<string, number>()]));
+  for (const workload of workloads) {
+    const selector = Object.entries(workload.nodeSelector ?? {}).sort();
+    const selection = JSON.stringify([selector, requiredTerms(workload)]);
+    for (const [node, count] of countsOf(workload)) {
+      const counts = selections.get(node);
+      counts?.set(selection, (counts.get(selection) ?? 0) + count);
+    }
+  }
+  const devices = [...new Set(workloads.flatMap(devicesOf))];
+  const hosts = new Map<string, Host>();
+  for (const node of nodes) {
+    const price = money(node.pricePerHour ?? 0);
+    if (price === 0n || !sources.has(node.name)) continue;
+    const counts = [...(selections.get(node.name) ?? [])];
+    const replicas = counts.reduce((sum, [, count]) => sum + count, 0);
+    const purpose = JSON.stringify([
+      taintsByChoice(node.taints ?? [])
+        .map(({ key, value, effect }) => [key, value, effect])
+        .sort(),
+      devices.map((name) => resourceUnits(name, node.allocatable[name] ?? 0) > 0n),
+      counts.find(([, count]) => 2 * count > replicas)?.[0],
+    ]);
+    hosts.set(node.name, { node, price, replicas, purpose });
+  }
+  return hosts;
+}
