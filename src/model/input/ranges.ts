@@ -3,9 +3,11 @@ import { formatMoney, maxBigint, money } from '../decimal.ts';
 import { communicationScale } from '../network/communication-scale.ts';
 import { inForce } from '../options/in-force.ts';
 import { isCatalog, withOpenable } from '../options/openable.ts';
+import { withoutPlaceholders } from '../options/placeholders.ts';
 import { type Options, type ResolvedOptions, resolveOptions } from '../options.ts';
 import { commitmentScale, commitmentsOf } from '../problem/commitments.ts';
 import { requestUnits } from '../problem/request-units.ts';
+import { startOf } from '../problem/start.ts';
 import { formatUnits } from '../quantity.ts';
 import { peakedResources, peakOf } from '../replicas/peaks.ts';
 import { countReplicas } from '../replicas/placement.ts';
@@ -106,8 +108,17 @@ export function peakRange(snapshot: Snapshot, indexOf: Index, errors: ErrorList)
   }
 }
 
-/** @param errors with paths from the root of the request, because the options may be at fault */
-export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index, errors: ErrorList): void {
+/**
+ * @param errors with paths from the root of the request, because the options may be at fault
+ * @param toRepair the snapshot in which the solver will count the faults to repair. Null if other errors prevent that.
+ */
+export function moneyRange(
+  snapshot: Snapshot,
+  options: Options,
+  indexOf: Index,
+  errors: ErrorList,
+  toRepair: Snapshot | null = snapshot,
+): void {
   const resolved = resolveOptions(snapshot, options);
   const { objective, maxMoves, maxSlots, drain, repair } = resolved;
   const alpha = objective.kind === 'weighted' ? money(objective.alpha) : 0n;
@@ -120,7 +131,11 @@ export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index,
   if (resolved.openable && isCatalog(resolved.openable))
     for (const { pricePerHour, count } of resolved.openable)
       prices.push(money(pricePerHour) * BigInt(Math.min(count, maxMoves)));
-  const demands = (drain?.nodes.length ?? 0) + (repair ? mostBroken(snapshot) : 0);
+  const start =
+    repair && toRepair
+      ? startOf(withoutPlaceholders(toRepair, resolved.ignorePriorityBelow), resolved)
+      : undefined;
+  const demands = (drain?.nodes.length ?? 0) + (start?.broken ?? 0);
   const preferences = preferenceScale(opened, resolved);
   const scaleWith = (...others: CostScale[]) =>
     moneyScale(prices, alpha, maxMoves + maxSlots, demands, [preferences, ...others]);
@@ -173,11 +188,4 @@ function furtherTermsRange(
     );
     break;
   }
-}
-
-/** An upper bound on the faults to repair: replicas, plus pairs of node and resource. */
-function mostBroken({ nodes, workloads }: Snapshot): number {
-  const resources = new Set(workloads.flatMap(({ requests }) => Object.keys(requests)));
-  const amounts = resources.size + 1 + peakedResources(workloads).length;
-  return workloads.reduce((sum, workload) => sum + countReplicas(workload), nodes.length * amounts);
 }
