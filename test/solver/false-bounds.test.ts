@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
 import { FALSE_BOUND } from '../../src/solver/false-bounds.ts';
 import { heuristic } from '../../src/solver/heuristic/heuristic.ts';
+import { createEngine, type Engine, loadHighsNode } from '../../src/solver/highs.ts';
 import { evaluate, isProved, isRefuted, levelsOf } from '../../src/solver/levels.ts';
 import { runStrategy } from '../../src/solver/run-strategy.ts';
-import { checked, draft, isRepeatable, prepare } from '../../src/solver/solve.ts';
+import { checked, draft, isRepeatable, prepare, solve } from '../../src/solver/solve.ts';
 import { multiCloud } from '../generate/multi-cloud.ts';
+import { drawShape } from '../generate/shapes.ts';
 import { faultsOf } from './cold-start.ts';
 import { noEngine } from './planned.ts';
 
@@ -48,4 +50,16 @@ test('a bound that turns false after the last step is discarded too', async () =
   const prepared = await prepare(snapshot, { strategy: 'heuristic' }, 'test');
   const run = await runStrategy(prepared.problem, heuristic, 1e7, noEngine);
   expectRetracted(prepared, { ...run, ...overstated(prepared.problem, run.schedule), stoppedBy: 'proof' });
+});
+
+test('a false bound of the program for regions is reported', { tags: 'slow' }, async () => {
+  const { snapshot: shaped, options } = drawShape('tied', 12, 1);
+  const engine = createEngine(loadHighsNode);
+  const lying: Engine = {
+    solve: async (mip, limits) => ({ ...(await engine.solve(mip, limits)), bound: 1e15 }),
+    reset: () => engine.reset(),
+  };
+  const solution = await solve(shaped, { ...options, workLimit: 600_000 }, lying, 'test');
+  expect(faultsOf(solution)).toEqual([expect.stringContaining(FALSE_BOUND)]);
+  expect(solution.plan.status).toBe('feasible');
 });

@@ -1,8 +1,9 @@
 /** The stages that tighten the master's bound with a small integer program on HiGHS. */
 
+import { FALSE_BOUND } from '../false-bounds.ts';
 import { unlessTooLarge } from '../ilp/attempt.ts';
 import { limitsOf, workOf } from '../ilp/work.ts';
-import { levelsOf, relaxationBounds } from '../levels.ts';
+import { isRefuted, levelsOf, relaxationBounds } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
 import type { Context, StageEnd } from './context.ts';
 import { selectNodes } from './selection/branch-and-bound.ts';
@@ -90,9 +91,13 @@ async function* solveProgram(
   engine.reset();
   const result = await engine.solve(mip, { ...limitsOf(mip, 0), callbacks });
   if (result.status === 'failed') state.engineFailed = result.message ?? result.status;
+  const bound = result.bound * program.unit;
+  // The engine states no bound above the cutoff, which is the cost of a known plan.
+  const isFalse = isRefuted([cutoff], [bound]);
+  if (isFalse) state.engineFailed = FALSE_BOUND;
   const isBetter = (result.objective ?? Number.POSITIVE_INFINITY) * program.unit < cutoff - 0.5;
   return {
-    least: Math.min(cutoff, result.bound * program.unit) * (1 - ROUNDING),
+    least: isFalse ? Number.NEGATIVE_INFINITY : Math.min(cutoff, bound) * (1 - ROUNDING),
     counts: result.values && isBetter ? program.countsAt(result.values) : undefined,
     work: Math.max(0, 2 * workOf(mip, result) - EXPECTED_WORK),
   };
