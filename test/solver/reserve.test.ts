@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { checkPlan, prepareCheck } from '../../src/model/check/index.ts';
+import { checkPlan } from '../../src/model/check/index.ts';
 import { resilienceOf } from '../../src/model/check/resilience.ts';
-import { money } from '../../src/model/decimal.ts';
 import { DEFAULT_WORK_LIMIT, type Options, resolveOptions } from '../../src/model/options.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
@@ -11,8 +10,8 @@ import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../generate/f
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { drawnReserve, mixedOptions, mixedSnapshot } from '../generate/mixed-question.ts';
 import { withPodRules } from '../generate/pod-rules.ts';
-import { reachable } from './brute-force.ts';
-import { bestReached, instance, levels, objectives, valuesOf } from './brute-force-compare.ts';
+import { instance, objectives, valuesOf } from './brute-force-compare.ts';
+import { reservedOptimum } from './brute-force-reserve.ts';
 import { strandingShare } from './kube-scheduler.ts';
 
 const engine = createEngine(loadHighsNode);
@@ -124,10 +123,6 @@ test('an empty node that the reserve needs is billed and not removed', async () 
   expect(nodesToRemove(plan)).toEqual(['n3']);
 });
 
-function subsets<T>(items: T[]): T[][] {
-  return items.reduce((all, item) => all.flatMap((some) => [some, [...some, item]]), [[]] as T[][]);
-}
-
 test('a node that the plan empties can stay as the spare', async () => {
   const node = (name: string, pricePerHour: number, gib: number) => ({
     name,
@@ -171,16 +166,7 @@ test('up to six pods are solved exactly, and no bound is above the optimum', {
     const snapshot = seed % 2 ? withPodRules(instance(seed), seed) : instance(seed);
     const options = { ...objectives(seed)[(seed >> 1) % 2], reserve, savingCurve: true };
     const plan = await planOf(snapshot, { ...options, workLimit: 20_000_000 });
-    const check = prepareCheck(snapshot, resolveOptions(snapshot, options));
-    const reached = reachable(snapshot, 'slots').flatMap((one) =>
-      subsets(snapshot.nodes.filter(({ name }) => !one.used.has(name))).flatMap((spare) => {
-        const nodes = spare.map(({ name }) => ({ node: name }));
-        const { violations, recomputed } = check({ slots: one.path ?? [], reserve: { nodes } });
-        const isKept = violations.every(({ rule }) => rule !== 'reserve');
-        return isKept ? [{ ...one, price: money(recomputed.cost.after) }] : [];
-      }),
-    );
-    const [optimum] = levels(snapshot, options, bestReached(snapshot, options, reached));
+    const optimum = reservedOptimum(snapshot, options);
     expect(valuesOf(plan, 'bound')[0], `seed ${seed}`).toBeLessThanOrEqual(optimum);
     if (valuesOf(plan, 'value')[0] <= optimum) exact += 1;
   }

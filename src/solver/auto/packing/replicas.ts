@@ -16,7 +16,7 @@ export class Replicas {
   /** Where a replica's row starts in `amounts`, after a move and before. */
   readonly moved: Int32Array;
   readonly unmoved: Int32Array;
-  /** 1 / the mean request of the replicas that request the resource, [resource]. */
+  /** 1 / the mean request of the replicas that request the resource, without those of side nodes if possible, [resource]. */
   readonly weight: Float64Array;
   /** Weighted requests, [replica]. */
   readonly size: Float64Array;
@@ -55,13 +55,9 @@ export class Replicas {
     this.unmoved = release ? this.group.map((g) => demand.length + g * resources) : this.moved;
     this.weight = new Float64Array(resources);
     this.size = new Float64Array(this.count);
+    const main = this.moved.filter((_, i) => !problem.isSide?.[this.home[i]]);
     for (let k = 0; k < resources; k++) {
-      let [total, requesting] = [0, 0];
-      for (const at of this.moved) {
-        total += demand[at + k];
-        requesting += Math.sign(demand[at + k]);
-      }
-      this.weight[k] = requesting / total || 1;
+      this.weight[k] = inverseMean(demand, main, k) || inverseMean(demand, this.moved, k) || 1;
       for (let i = 0; i < this.count; i++) this.size[i] += this.weight[k] * demand[this.moved[i] + k];
     }
     this.scarcity = scarcityOf(problem);
@@ -92,11 +88,23 @@ export class Replicas {
   }
 }
 
-function scarcityOf({ resources, groupNode, use, capacity }: Problem): Float64Array {
+/** NaN if none of the rows requests the resource. */
+function inverseMean(demand: Float64Array, rows: Int32Array, k: number): number {
+  let [total, requesting] = [0, 0];
+  for (const at of rows) {
+    total += demand[at + k];
+    requesting += Math.sign(demand[at + k]);
+  }
+  return requesting / total;
+}
+
+function scarcityOf({ resources, groupNode, use, capacity, isSide }: Problem): Float64Array {
   const inUse = [...new Set(groupNode)];
+  const main = inUse.filter((node) => !isSide?.[node]);
   return Float64Array.from({ length: resources }, (_, k) => {
+    const nodes = main.some((n) => use[n * resources + k] > 0) ? main : inUse;
     const total = (amounts: Float64Array): number =>
-      inUse.reduce((sum, n) => sum + amounts[n * resources + k], 0);
+      nodes.reduce((sum, n) => sum + amounts[n * resources + k], 0);
     const all = Math.max(1, total(capacity));
     return ((total(use) / all) * (total(use) / all)) / all;
   });

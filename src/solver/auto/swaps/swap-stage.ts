@@ -39,7 +39,7 @@ const PROMISING_MOVE_COST = 0.1;
 export function swapWork(problem: Problem): number {
   if (!hasReserve(problem)) return 0;
   const replicas = problem.movableReplicas;
-  const nodes = new Set(problem.groupNode).size;
+  const nodes = new Set(problem.groupNode.filter((node) => !problem.isSide?.[node])).size;
   const fading = Math.min(1, (SWAPS.fadesTo - nodes) / (SWAPS.fadesTo - SWAPS.fadesFrom));
   return (
     Math.max(0, fading) * Math.min(SWAPS.most, SWAPS.perChoice * replicas * Math.max(replicas, problem.nodes))
@@ -103,7 +103,9 @@ class SwapSearch {
     const { random, problem, options, replicas } = packing;
     const present = [...packing.open.members];
     const priceOf = (nodes: NodeSet): number => sum(nodes.map((node) => problem.price[node]));
-    const nodePrice = priceOf(present) / present.length;
+    const main = present.filter((node) => !problem.isSide?.[node]);
+    const usual = main.length > 0 ? main : present;
+    const nodePrice = priceOf(usual) / usual.length;
     const isFar = random.below(6) === 0;
     const fleet = this.#propose(present, isFar, nodePrice);
     yield 20 + fleets.takeWork();
@@ -172,6 +174,7 @@ class SwapSearch {
     const isReturning = (node: number): boolean =>
       opened.includes(node) && replicas.residents[node].length > 0;
     const emptiest = fleet
+      .filter((node) => !problem.isSide?.[node])
       .map((node) => ({
         node,
         room: packing.roomOn(node) - (isReturning(node) ? replicas.residents[node].length : 0),
