@@ -188,12 +188,34 @@ export function status(
         ? rebalanceGap(objective.levels)
         : `${open.name === 'weighted' ? '' : `${open.name} `}gap at most ${percent(open.gap)}`;
   const limits = binding.map((option) => LIMITS[option] ?? option).join(', ');
+  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and movable pods${movePriceCondition({ options, cost }, reader)}${limits && `; limited by ${limits}`}`;
+}
+
+/** The condition under which a proof or a gap holds. Empty if moves are free. */
+function movePriceCondition({ options, cost }: Pick<Plan, 'options' | 'cost'>, reader?: Reader): string {
   const alpha = options.objective.kind === 'weighted' ? options.objective.alpha : '0';
-  const price =
-    Number(alpha) > 0
-      ? `, if a move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (${settingNames(reader, '--alpha')})`
-      : '';
-  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and movable pods${price}${limits && `; limited by ${limits}`}`;
+  return Number(alpha) > 0
+    ? `, if a move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (${settingNames(reader, '--alpha')})`
+    : '';
+}
+
+/** A plan without moves would otherwise read as a proof that nothing can be saved. Empty for other plans. */
+export function idleCondition(plan: Plan, reader?: Reader): string {
+  return plan.objective.moves === 0 && plan.options.maxMoves > 0 ? movePriceCondition(plan, reader) : '';
+}
+
+/**
+ * Such as `at most 900 USD a month better`. It says "better", because the amount includes the price of moves. Undefined
+ * unless the first level without a proof is about money.
+ */
+export function gapInMoney({ status, objective, cost, options }: Plan): string | undefined {
+  const open = objective.levels.find(({ gap }) => Number(gap) > 0);
+  if (status !== 'feasible' || options.makeRoom || !open || !['weighted', 'price'].includes(open.name))
+    return undefined;
+  const monthly = (signedMoney(open.value) - signedMoney(open.bound)) * BigInt(HOURS_PER_MONTH);
+  // The amount is an upper bound, so it is rounded up to the digits that `roughly` shows.
+  const step = monthly < 1000n * CENT ? CENT : 100n * CENT;
+  return `at most ${roughly(formatMoney(((monthly + step - 1n) / step) * step))} ${cost.currency} a month better`;
 }
 
 /** What the integer program added to the start of the strategy `ilp`. */
@@ -210,10 +232,12 @@ export function proofText(plan: Plan): string {
   if (policyAim(plan)) return `checked. The strategy ${options.strategy} does not minimize the bill`;
   const open = plan.status === 'optimal' ? undefined : objective.levels.find(({ gap }) => Number(gap) > 0);
   const scope = `for these ${options.openable ? 'node types' : 'nodes'} and settings`;
-  if (!open) return `checked, and proved the best plan ${scope}`;
+  const condition = idleCondition(plan);
+  if (!open) return `checked, and proved the best plan ${scope}${condition}`;
   if (options.rebalance) return `checked; ${rebalanceGap(objective.levels)} ${scope}`;
-  return ['weighted', 'price'].includes(open.name)
-    ? `checked, and within ${percent(open.gap)} of the best plan ${scope}`
+  const amount = gapInMoney(plan);
+  return amount
+    ? `checked. The best plan ${scope} is ${amount} (${percent(open.gap)})${condition}`
     : `checked; ${open.name} gap at most ${percent(open.gap)} ${scope}`;
 }
 

@@ -293,9 +293,16 @@ test('with nothing to save, a limit on moves is named before the pods that canno
 });
 
 test.each([
-  [['--alpha', '0.6'], 'the price of a move (--alpha) keeps 1'],
-  [['--reserve', 'node-loss'], 'the reserve for rollouts and node loss, or a placement rule, keeps 1'],
-])('beside pods that cannot move, the headline names what %s keeps', async (flags, rest) => {
+  [['--alpha', '0.6'], 'The price of a move (--alpha) holds back a saving of 730 USD a month'],
+  [
+    ['--alpha', '20'],
+    'No saving is worth its moves: pods that cannot move keep 2 of 3 nodes, and the price of a move (--alpha) keeps 1',
+  ],
+  [
+    ['--reserve', 'node-loss'],
+    'Nothing to save as it is: pods that cannot move keep 2 of 3 nodes, and the reserve for rollouts and node loss, or a placement rule, keeps 1',
+  ],
+])('beside pods that cannot move, the headline names what %s keeps', async (flags, headline) => {
   const nodes = ['a', 'b', 'c'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 8 } }));
   const workloads = [
     { name: 'db', movable: false, requests: { cpu: 4 }, replicas: { a: 1, b: 1 } },
@@ -303,9 +310,7 @@ test.each([
   ];
   const snapshot = file({ nodes, workloads });
   expect((await plan(snapshot)).objective.moves).toBe(2);
-  expect((await report(snapshot, ...flags)).headline).toBe(
-    `Nothing to save as it is: pods that cannot move keep 2 of 3 nodes, and ${rest}`,
-  );
+  expect((await report(snapshot, ...flags)).headline).toBe(headline);
 });
 
 test('a search that ends early does not blame the limit on moves', async () => {

@@ -14,6 +14,8 @@ import {
   ADDED_TRAFFIC,
   assumptionsOf,
   change,
+  gapInMoney,
+  idleCondition,
   otherShares,
   sentence,
   statedResources,
@@ -151,6 +153,7 @@ function Figures({ report }: { report: Report }): JSX.Element {
     })),
     ...otherShares(cluster),
   ];
+  const atStake = gapInMoney(plan);
   const costsMore = monthlySaving.startsWith('-');
   const label = costsMore ? 'Extra cost per month' : 'Saving per month';
   return (
@@ -170,6 +173,8 @@ function Figures({ report }: { report: Report }): JSX.Element {
       {!policyAim(plan) && (
         <Stat label="Gap to the best plan" value={gapOf(plan)}>
           {plan.status === 'optimal' ? 'Proved optimal' : 'Not proved optimal'}
+          {atStake && `. The best plan is ${atStake}`}
+          {idleCondition(plan, report.reader)}
         </Stat>
       )}
       <Stat label="Nodes" value={change(cluster, ({ nodes }) => number(nodes))}>
