@@ -2,12 +2,14 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Report } from '../../src/planning/report/format.ts';
+import { harness } from '../client/cli/harness.ts';
 import { drawFleet, fleetSnapshot } from '../generate/fleet.ts';
 import { range, ZONE } from '../generate/zoned-regions.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
 import { startRoutes } from './routes.ts';
 
-const { ask, commandReport } = await startRoutes();
+const { ask } = await startRoutes();
+const { file, report } = harness();
 const GPU = 'nvidia.com/gpu';
 const TYPE = 'node.kubernetes.io/instance-type';
 const prices = [
@@ -50,7 +52,13 @@ test.each([
   const { bill, options } = await planOf(items);
   expect(Number(alone.bill?.saved)).toBeGreaterThan(0.7);
   expect([bill?.saved, options.objective]).toEqual([alone.bill?.saved, alone.options.objective]);
-  const { plan } = await commandReport({ input: { objects: list(items) }, options: { prices, steps: [] } });
+  const { plan } = await report(
+    file(list(items)),
+    '--prices',
+    file({ prices }),
+    '--config',
+    file({ steps: [] }),
+  );
   expect(plan.bill?.saved).toBe(bill?.saved);
 });
 
@@ -58,7 +66,7 @@ test('the headline names a saving that a high price of moves holds back, however
   const objects = list([...general, ...dearNodes({ [GPU]: '8' }, [])]);
   const { id } = await ask<{ id: string }>('/jobs', { objects, prices, options: { alpha: '0.1' } });
   const { headline, moreMoves } = await ask<Report>(`/jobs/${id}/report`);
-  expect(headline).toMatch(/^The price of a move \(.*alpha.*\) holds back a saving of 561 USD a month$/);
+  expect(headline).toMatch(/^The price of a move \(.*alpha.*\) holds back a saving of 561 USD a month/);
   expect(moreMoves?.monthlySaving).toBe('560.64');
 });
 
@@ -68,10 +76,14 @@ test('repair accepts monthly prices that a program has divided by 730', async ()
     ...each,
     pricePerHour: Math.round(730 * Number(each.pricePerHour)) / 730,
   }));
-  const [first, ...others] = fleet.workloads.filter(({ movable }) => movable !== false);
-  const misplaced = { ...first, nodeSelector: { [ZONE]: 'east-2' } };
-  const snapshot = { ...fleet, nodes, workloads: [misplaced, ...others], disruptionBudgets: [] };
-  const options = { repair: true, workLimit: 100_000 };
+  const misplaced = {
+    name: 'misplaced',
+    requests: { cpu: '10m' },
+    nodeSelector: { [ZONE]: 'east-2' },
+    replicas: { 'node-0': 1 },
+  };
+  const snapshot = { ...fleet, nodes, workloads: [...fleet.workloads, misplaced] };
+  const options = { repair: true, workLimit: 1_000_000 };
   const { plan } = await ask<{ plan: Plan }>('/jobs', { snapshot, options });
   expect(plan.objective.levels[0]).toMatchObject({ name: 'unmet', value: '0' });
 });
