@@ -66,8 +66,8 @@ test('the headline names a saving that a high price of moves holds back, however
   const objects = list([...general, ...dearNodes({ [GPU]: '8' }, [])]);
   const { id } = await ask<{ id: string }>('/jobs', { objects, prices, options: { alpha: '0.1' } });
   const { headline, moreMoves } = await ask<Report>(`/jobs/${id}/report`);
-  expect(headline).toMatch(/^The price of a move \(.*alpha.*\) holds back a saving of 561 USD a month/);
-  expect(moreMoves?.monthlySaving).toBe('560.64');
+  expect(headline).toMatch(/^The price of a move \(.*alpha.*\) holds back a saving of 701 USD a month/);
+  expect(moreMoves?.monthlySaving).toBe('700.8');
 });
 
 test('repair accepts monthly prices that a program has divided by 730', async () => {

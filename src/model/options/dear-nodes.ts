@@ -1,8 +1,9 @@
 /** Finds the dear nodes of a pool, which must not set the price of a move for its cheap ones. */
+import { canonicalSelection } from '../canonical/selection.ts';
 import { minBigint, money } from '../decimal.ts';
 import { resourceUnits } from '../quantity.ts';
 import { countsOf } from '../replicas/placement.ts';
-import { requiredTerms, taintsByChoice } from '../scheduling/node-selection.ts';
+import { taintsByChoice } from '../scheduling/node-selection.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 import { devicesOf, mayShrink } from './separate-pools.ts';
 
@@ -23,38 +24,44 @@ interface Host {
  * One replica that tolerates every taint joins GPU nodes to general ones, and so does a missing taint. So a pool is split
  * by purpose, and the cheapest part that can shrink says what a usual node costs at most.
  * @param sources the nodes that a plan could empty
- * @returns for a pool with a price above 0, the highest price of a node that is not dear
+ * @param mayOpen whether new nodes may replace cheap ones that cannot shrink
+ * @returns a filter for pools that have a source with a price above 0
  */
-export function usualPriceLimit(
+export function withoutDearNodes(
   snapshot: Snapshot,
   sources: ReadonlySet<string>,
-): (pool: readonly Node[]) => bigint {
+  mayOpen: boolean,
+): (pool: readonly Node[]) => readonly Node[] {
   const hostOf = hostsOf(snapshot, sources);
+  const canShrink = (nodes: readonly Node[]): boolean => mayShrink(snapshot, nodes, sources);
   return (pool) => {
     const hosts = pool.flatMap(({ name }) => hostOf.get(name) ?? []);
     const all = replicasOn(hosts);
     const parts = [...Map.groupBy(hosts, ({ purpose }) => purpose).values()];
     const large = parts.filter((part) => FEW_REPLICAS * replicasOn(part) >= all);
-    const nodesOf = (part: readonly Host[]): Node[] => part.map(({ node }) => node);
     const shrinking =
-      large.length < 2 ? large : large.filter((part) => mayShrink(snapshot, nodesOf(part), sources));
+      large.length < 2 ? large : large.filter((part) => canShrink(part.map(({ node }) => node)));
     const deciding = [shrinking, large].find(({ length }) => length > 0) ?? [hosts];
-    return deciding.map(highestUsualPrice).reduce(minBigint);
+    const limit = deciding.map(highestUsualPrice).reduce(minBigint);
+    if (hosts.every(({ price }) => price <= limit)) return pool;
+    const cheap = pool.filter(({ pricePerHour = 0 }) => money(pricePerHour) <= limit);
+    return mayOpen || canShrink(cheap) ? cheap : pool;
   };
 }
 
-/** Large hosts need neither a taint nor a device, so only their price tells them apart. */
+/** Large hosts need neither a taint nor a device, so only their price tells them apart. One node sets no usual price. */
 function highestUsualPrice(hosts: readonly Host[]): bigint {
-  const ascending = hosts.toSorted((a, b) => Number(a.price - b.price));
+  const byPrice = [...Map.groupBy(hosts, ({ price }) => price)].sort(([a], [b]) => Number(a - b));
   const all = replicasOn(hosts);
-  let [total, replicas] = [0n, 0];
-  for (const [cheaper, host] of ascending.entries()) {
-    if (FEW_REPLICAS * replicas >= all && host.price * BigInt(cheaper) > DEAR_FACTOR * total)
-      return ascending[cheaper - 1].price;
-    total += host.price;
-    replicas += host.replicas;
+  let [highest, total, nodes, replicas] = [0n, 0n, 0n, 0];
+  for (const [price, alike] of byPrice) {
+    if (nodes > 1n && FEW_REPLICAS * replicas >= all && price * nodes > DEAR_FACTOR * total) break;
+    highest = price;
+    total += price * BigInt(alike.length);
+    nodes += BigInt(alike.length);
+    replicas += replicasOn(alike);
   }
-  return ascending[ascending.length - 1].price;
+  return highest;
 }
 
 function replicasOn(hosts: readonly Host[]): number {
@@ -65,8 +72,7 @@ function replicasOn(hosts: readonly Host[]): number {
 function hostsOf({ nodes, workloads }: Snapshot, sources: ReadonlySet<string>): Map<string, Host> {
   const selections = new Map(nodes.map(({ name }) => [name, new Map<string, number>()]));
   for (const workload of workloads) {
-    const selector = Object.entries(workload.nodeSelector ?? {}).sort();
-    const selection = JSON.stringify([selector, requiredTerms(workload)]);
+    const selection = JSON.stringify(canonicalSelection({ ...workload, tolerations: [] }));
     for (const [node, count] of countsOf(workload)) {
       const counts = selections.get(node);
       counts?.set(selection, (counts.get(selection) ?? 0) + count);
@@ -81,7 +87,8 @@ function hostsOf({ nodes, workloads }: Snapshot, sources: ReadonlySet<string>): 
     const replicas = counts.reduce((sum, [, count]) => sum + count, 0);
     const purpose = JSON.stringify([
       taintsByChoice(node.taints ?? [])
-        .map(({ key, value, effect }) => [key, value, effect])
+        .filter(({ effect }) => effect !== 'PreferNoSchedule')
+        .map(({ key, value = '', effect }) => `${key}=${value}:${effect}`)
         .sort(),
       devices.map((name) => resourceUnits(name, node.allocatable[name] ?? 0) > 0n),
       counts.find(([, count]) => 2 * count > replicas)?.[0],
