@@ -31,7 +31,7 @@ export function withoutDearNodes(
   snapshot: Snapshot,
   sources: ReadonlySet<string>,
   mayOpen: boolean,
-): (pool: readonly Node[]) => readonly Node[] {
+): (pool: Node[]) => Node[] {
   const hostOf = hostsOf(snapshot, sources);
   const canShrink = (nodes: readonly Node[]): boolean => mayShrink(snapshot, nodes, sources);
   return (pool) => {
