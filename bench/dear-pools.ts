@@ -62,7 +62,10 @@ async function packed({ snapshot, options }: Request): Promise<Request> {
   const targets = new Map(slots.flatMap(({ moves }) => moves.map(({ replica, to }) => [replica, to])));
   const workloads = snapshot.workloads.map((workload) => {
     assert.ok(Array.isArray(workload.replicas));
-    const replicas = workload.replicas.map(({ name, node }) => ({ name, node: targets.get(name) ?? node }));
+    const replicas = workload.replicas.map(({ name, node }) => ({
+      name,
+      node: targets.get(String(name)) ?? node,
+    }));
     return { ...workload, replicas };
   });
   const staying = new Set(
