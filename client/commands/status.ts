@@ -27,9 +27,7 @@ ${OUTPUT_HELP}`,
     sayCluster(kube, terminal);
     const journal = await Journal.read(kube);
     const agent = await agentStatus(kube);
-    const agentText = agent
-      ? `\n${statusText(agent, kube.now)}`
-      : 'No agent has reported in this cluster\n';
+    const agentText = agent ? `\n${statusText(agent, kube.now)}` : 'No agent has reported in this cluster\n';
     const shielded = (await shieldedNodes(kube).catch(throwUnless(403))) ?? [];
     const more = { ...(shielded.length > 0 && { shielded }), ...(agent && { agent }) };
     const moreText = shielded.length > 0 ? `${shieldText(shielded)}\n${agentText}` : agentText;

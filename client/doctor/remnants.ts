@@ -1,6 +1,5 @@
 import type { Collected } from '../cluster/collect.ts';
-import { surgeOf } from '../execute/decide/scale/surge-mark.ts';
-import { remnantsOf, titlesOf } from '../execute/observe/remnants.ts';
+import { hasExtraReplicas, remnantsOf, titlesOf } from '../execute/observe/remnants.ts';
 import type { Finding } from './finding.ts';
 import type { Server } from './server.ts';
 
@@ -8,7 +7,7 @@ import type { Server } from './server.ts';
 export function remnants({ run, denied }: Pick<Server, 'run' | 'denied'>, collected: Collected): Finding[] {
   const found = remnantsOf(collected);
   const objects = titlesOf(found);
-  const claims = found.deployments.filter((each) => !surgeOf(each)?.extra);
+  const claims = found.deployments.filter((each) => !hasExtraReplicas(each));
   const areClaims = claims.length === objects.length;
   const isKnown = !denied.some(({ resource, name }) => resource === 'configmaps' && name === undefined);
   if (run !== undefined || !isKnown || objects.length === 0) return [];
