@@ -1,8 +1,10 @@
 /** Fixed cases in which an HPA narrows the spread of a half-moved workload, and the run falls short of its plan. */
 import assert from 'node:assert/strict';
 import { apply } from '../../../client/commands/apply.ts';
+import { workloadsOn } from '../large/migration.ts';
 import { PLAN_ENDED, type Site, type Story } from '../marks/site.ts';
 import type { App } from '../ordinary/apps.ts';
+import { nodePoolWith } from '../ordinary/objects.ts';
 import { type Apps, type Nodes, PINNED, type Scene, story } from '../rules/scene.ts';
 import { Client } from './client.ts';
 
@@ -45,7 +47,30 @@ async function startAgent(site: Site): Promise<void> {
   await site.startAgent({ emptied: 'karpenter' }, { surplusFor: '0s', reserve: 'none', nodesPerSlot: 1 });
 }
 
+/** The first slot takes web from a to the second zone. Of the next one, only the move from c spreads it again. */
+function mendedByLastNode(): Story {
+  const nodes: Nodes = { a: [9, 0], b: [8, 0], c: [4, 1], d: [3, 1], w: [1, 1], x: [1, 2], y: [1, 0] };
+  const apps: Apps = {
+    web: ['acy', 4500],
+    // The plan empties the busiest nodes first.
+    ...workloadsOn('ab', 5),
+    ...workloadsOn('d', 2),
+    log: ['wxy', 100, PINNED],
+  };
+  const title = 'a slot is split for its budget although its last node must restore a spread';
+  const scene = story(title, nodes, apps, async ({ site }) => {
+    site.store.put(nodePoolWith('2'));
+    await site.startAgent({ emptied: 'karpenter' }, { surplusFor: '0s', reserve: 'none', nodesPerSlot: 2 });
+    await scaleDown(site);
+    site.store.put(nodePoolWith('1'));
+    await site.until(() => site.count(PLAN_ENDED) + site.count(/^Paused/) > 0);
+    assert.deepEqual([site.inUse, site.count(/^Paused/)], ['wxy', 0]);
+  });
+  return { ...scene, hasKarpenter: true };
+}
+
 export const SCALED: readonly Story[] = [
+  mendedByLastNode(),
   scaled('apply removes its emptied node after a scale-down', async (scene) => {
     appNamed(scene.site, 'other').isBroken = true;
     await scene.plan('--nodes-per-slot 1');
