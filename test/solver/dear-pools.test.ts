@@ -157,3 +157,36 @@ test('beside dear pools, plans with mixed rules pass the checker', { timeout: 60
     await planOf(snapshot, { ...options, workLimit: 40_000 });
   }
 });
+
+test('a small cluster is proved optimal where the loss of a GPU node keeps another', async () => {
+  const [gpu, labels] = ['nvidia.com/gpu', { pool: 'gpu' }];
+  const nodes = [
+    ...[9, 7, 10, 8, 8, 7].map((cpu, n) => ({
+      name: `n${n}`,
+      pricePerHour: 1 + (n >> 1),
+      allocatable: { cpu },
+    })),
+    { name: 's0', pricePerHour: 28, allocatable: { cpu: 28, [gpu]: 2 }, labels },
+    { name: 's1', pricePerHour: 19, allocatable: { cpu: 14, [gpu]: 3 }, labels },
+    { name: 'new', pricePerHour: 3, allocatable: { cpu: 11, [gpu]: 1 }, labels, billedWhenEmpty: false },
+  ];
+  const workloads = [
+    ...[1, 1, 2, 1].map((count, n) => ({
+      name: `w${n}`,
+      requests: { cpu: 1 },
+      replicas: { [`n${n}`]: count },
+    })),
+    ...[7, 5].map((cpu, n) => ({
+      name: `model${n}`,
+      requests: { cpu, [gpu]: 1 },
+      replicas: { [`s${n}`]: 1 },
+      nodeSelector: labels,
+    })),
+  ];
+  const objective = { kind: 'weighted', alpha: '0.05' } as const;
+  const plan = await planOf(
+    { nodes, workloads },
+    { objective, reserve: { nodeLoss: true }, workLimit: 100_000 },
+  );
+  expect(plan.status).toBe('optimal');
+});
