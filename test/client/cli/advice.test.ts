@@ -293,7 +293,10 @@ test('with nothing to save, a limit on moves is named before the pods that canno
 });
 
 test.each([
-  [['--alpha', '0.6'], 'The price of a move (--alpha) holds back a saving of 730 USD a month'],
+  [
+    ['--alpha', '0.6'],
+    'The price of a move (--alpha) holds back a saving of 730 USD a month. Beyond that, pods that cannot move keep 2 of 3 nodes, and the price of a move (--alpha) keeps 1',
+  ],
   [
     ['--alpha', '20'],
     'No saving is worth its moves: pods that cannot move keep 2 of 3 nodes, and the price of a move (--alpha) keeps 1',
