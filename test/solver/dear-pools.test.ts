@@ -5,12 +5,18 @@ import type { Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 import { replicasOf } from '../../src/solver/auto/packing/replicas.ts';
 import { selectAmongCases } from '../../src/solver/auto/selection/branch-and-bound.ts';
-import { type SelectionModel, selectionModel } from '../../src/solver/auto/selection/master.ts';
+import {
+  Master,
+  relaxedModel,
+  type SelectionModel,
+  selectionModel,
+} from '../../src/solver/auto/selection/master.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { relaxationBounds } from '../../src/solver/levels.ts';
 import { scoreOf } from '../../src/solver/objective.ts';
 import { EMPTY_SCHEDULE } from '../../src/solver/schedule.ts';
 import { solve } from '../../src/solver/solve.ts';
+import { sum } from '../../src/solver/sum.ts';
 import { complete } from '../../src/solver/task.ts';
 import { besideDearPools, withPools } from '../generate/dear-pools.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../generate/fleet.ts';
@@ -73,6 +79,25 @@ test('fleets beside dear pools keep their saving', { timeout: 600_000 }, async (
     expect(kept, `seed ${seed}`).toBeGreaterThan(0.8 * own);
     [alone, beside] = [alone + own, beside + kept];
   }
+  expect(beside).toBeGreaterThan(0.95 * alone);
+});
+
+test.each([
+  ['pinned pods', true, false],
+  ['a pool that one tolerant workload joins', false, true],
+])('a quick choice of nodes does not count on the free room beside %s', (_, isPinned, hasTolerant) => {
+  const snapshot = fleetOf(30, 5);
+  const pool = { price: 32, cores: 96, gpus: 8, replicas: [1, 1, 1, 1], size: 3 / 4, isTainted: true };
+  const [alone, beside] = [snapshot, withPools(snapshot, [{ ...pool, isPinned }], hasTolerant)].map((one) => {
+    const model = relaxedModel(modelOf(one, { reserve }), undefined);
+    const { problem, columns } = model.fleet;
+    const master = new Master(model, { alpha: 0 }, []);
+    complete(master.solve());
+    const prices = columns.map(({ nodes: [node] }, c) =>
+      isDear(problem.nodeNames[node]) ? 0 : problem.price[node] * master.simplex.value[c],
+    );
+    return sum(prices) * Number(problem.moneyUnit);
+  });
   expect(beside).toBeGreaterThan(0.95 * alone);
 });
 

@@ -1,5 +1,6 @@
 import { leastRequest } from '../../../model/problem.ts';
-import type { Fleet, Resident } from './fleet.ts';
+import { memoized } from '../../../model/values/memoized.ts';
+import { admits, type Fleet, type Resident } from './fleet.ts';
 import type { Flow } from './flow-program.ts';
 import type { Inequality } from './inequality.ts';
 import type { NodeClasses } from './node-classes.ts';
@@ -79,24 +80,40 @@ function totalWorth(
 }
 
 /** The nodes in use hold all requests of each resource, also in each pool, and every replica of a removed node moves. */
-export function pooledCuts(
-  { problem, columns, available }: Fleet,
-  pools: readonly Pool[] = [],
-): Inequality[] {
-  const scopes = [[...columns.keys()], ...(pools.length > 1 ? pools.map((pool) => pool.columns) : [])];
-  const resources = scopes.flatMap((scope) =>
-    problem.resourceNames.map((_, k): Inequality => {
-      const nodes = new Float64Array(columns.length);
-      let least = 0;
-      for (const c of scope) {
-        nodes[c] = available[columns[c].nodes[0] * problem.resources + k];
-        for (const { group, count } of columns[c].residents) least += count * leastRequest(problem, group, k);
-      }
-      return { nodes, moves: 0, slots: 0, least, isCapacity: true };
-    }),
-  );
+export function pooledCuts(fleet: Fleet, pools: readonly Pool[]): Inequality[] {
+  const { problem, columns } = fleet;
+  const scopes = [...wideScopes(fleet), ...(pools.length > 1 ? pools.map((pool) => pool.columns) : [])];
   const nodes = Float64Array.from(columns, ({ residents }) =>
     residents.reduce((all, { count }) => all + count, 0),
   );
-  return [...resources, { nodes, moves: 1, slots: 0, least: problem.movableReplicas, isCapacity: false }];
+  return [
+    ...scopes.flatMap((scope) => roomCuts(fleet, scope)),
+    { nodes, moves: 1, slots: 0, least: problem.movableReplicas, isCapacity: false },
+  ];
+}
+
+/** All columns, and those of the main pool, to most of whose replicas the free room of side nodes is of no use. */
+export function wideScopes({ problem: { isSide }, columns }: Fleet): number[][] {
+  const all = [...columns.keys()];
+  return isSide ? [all, all.filter((c) => !isSide[columns[c].nodes[0]])] : [all];
+}
+
+/** The scope's nodes in use hold its replicas that can go nowhere else, [resource]. */
+export function roomCuts(fleet: Fleet, scope: readonly number[]): Inequality[] {
+  const { problem, columns, shapes, available } = fleet;
+  const inScope = new Set(scope);
+  const outside = columns.filter((_, c) => !inScope.has(c));
+  const mayLeave = memoized((shape: number) =>
+    outside.some(({ nodes }) => admits(fleet, nodes[0], shapes[shape])),
+  );
+  const confined = scope.flatMap((c) => columns[c].residents).filter(({ shape }) => !mayLeave(shape));
+  return problem.resourceNames.map((_, k) => {
+    const nodes = new Float64Array(columns.length);
+    for (const c of scope) nodes[c] = available[columns[c].nodes[0] * problem.resources + k];
+    const least = confined.reduce(
+      (all, { group, count }) => all + count * leastRequest(problem, group, k),
+      0,
+    );
+    return { nodes, moves: 0, slots: 0, least, isCapacity: true };
+  });
 }

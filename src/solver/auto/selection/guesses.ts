@@ -1,4 +1,4 @@
-import { pooledCuts } from './cuts.ts';
+import { roomCuts, wideScopes } from './cuts.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 import { sum } from './node-classes.ts';
@@ -41,8 +41,9 @@ export function zoneGuesses({ problem, columns, available, zonings }: Fleet, isL
  */
 export function reserveGuesses(fleet: Fleet, heldBack: readonly number[], share: number): Inequality[] {
   if (heldBack.every((amount) => amount === 0)) return [];
-  const cuts = pooledCuts(fleet);
-  return heldBack.flatMap((amount, k) =>
-    amount > 0 ? [{ ...cuts[k], least: cuts[k].least + share * amount }] : [],
+  return wideScopes(fleet).flatMap((scope) =>
+    roomCuts(fleet, scope).flatMap((cut, k) =>
+      heldBack[k] > 0 ? [{ ...cut, least: cut.least + share * heldBack[k] }] : [],
+    ),
   );
 }
