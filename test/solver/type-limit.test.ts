@@ -75,6 +75,15 @@ test('under a reserve for node loss, a type in all zones goes before a slightly 
   expect(await bestWith(options.reserve)).toBe('common-a-new-1');
 });
 
+test('a group that the free mix leaves alone tries its cheapest node first', async () => {
+  const { problem } = await prepare(snapshot, options, 'test');
+  const limit = problem.typeLimit as TypeLimit;
+  const [ranked] = rankedTypes(problem, limit, toSchedule([]));
+  expect(ranked.map((type) => problem.nodeNames[limit.groups[0][type][0]])).toEqual(
+    [4, 6, 8, 16].map((cpu) => `cores-${cpu}-new-1`),
+  );
+});
+
 test('a search that is stored after every short step chooses the same types', async () => {
   const openable = catalogOf(machineTypes(2), 5);
   const { problem, strategy } = await prepare(

@@ -56,7 +56,9 @@ export function rankedTypes(problem: Problem, limit: TypeLimit, mix: Schedule): 
         (cost + SPARE_NODES * problem.bill[nodes[0]]) * (1 + PER_MISSING_ZONE * (zones - zonesOf(nodes)))
       );
     });
-    const ranked = [...types.keys()].sort((a, b) => costs[a] - costs[b]);
+    // In a group that the mix leaves alone, all types tie. The cheapest node is the likeliest to pay for a few replicas.
+    const billOf = (type: number): number => problem.bill[types[type][0]];
+    const ranked = [...types.keys()].sort((a, b) => costs[a] - costs[b] || billOf(a) - billOf(b));
     // Further types must complement the first, as those of the mix do.
     return limit.most === 1
       ? ranked
