@@ -1,6 +1,7 @@
 import { Ledger } from '../agent/ledger.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { takeOverJournal } from '../execute/executing.ts';
+import { withoutFailedStarts } from '../execute/journal/failed-starts.ts';
 import { Journal } from '../execute/journal/journal.ts';
 
 /**
@@ -13,7 +14,7 @@ export function continuing(takeOver: typeof takeOverJournal): typeof takeOverJou
     await Journal.requestAction(kube, '');
     if (journal.progress.failedStarts === undefined) return journal;
     if (journal.runSpec.approval?.byAgent) await new Ledger(kube).forgetFailedStarts();
-    await journal.write({ failedStarts: undefined });
+    await journal.write(withoutFailedStarts(journal.progress, kube.now));
     return journal;
   };
 }

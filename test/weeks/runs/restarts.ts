@@ -85,6 +85,19 @@ export const RESTARTS: readonly Case[] = [
       exitsWith(0),
     ),
   ),
+  ...(['gates', 'elected'] as const).flatMap((sweeper) =>
+    [[], [DATABASE_CALL]].map((limited) =>
+      also(
+        fixed(
+          `resume restarts a pod again after its failed start (${[sweeper, ...limited].join(', ')})`,
+          { db: 'a', web: 'a' },
+          { sweeper, limited, events: [{ ...fail('db x'), forS: 600 }], sequel: 'resume', sequelS: 900 },
+          ['x', 2],
+        ),
+        (history) => assert.equal(history.last('exit')?.code, 0),
+      ),
+    ),
+  ),
   restart('a pod returns if its only target fills', 'x', { events: [block('fill')] }, ['ax', 1]),
   also(
     restart(
