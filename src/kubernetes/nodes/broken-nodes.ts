@@ -60,14 +60,14 @@ function nodesWithStuckPods(pods: readonly ClusterPod[], now: number): Set<strin
   const waiting = placed.filter((pod) => !pod.isReady && lacksSandbox(pod) && startOf(pod) <= now - STUCK_MS);
   if (waiting.length < 2) return new Set();
   const ready = placed.filter(({ isReady }) => isReady);
-  const ofController = latestStarts(ready, controllerOf);
+  const ofTemplate = latestStarts(ready, templateOf);
   // A pod on the host's network starts even if the network plugin is broken.
   const onNode = latestStarts(
     ready.filter(({ object }) => recordAt(object.claimed.raw, 'spec')['hostNetwork'] !== true),
     ({ nodeName }) => nodeName,
   );
-  const stuck = [...Map.groupBy(waiting, controllerOf)].flatMap(([controller, all]) => {
-    const lastGood = ofController.get(controller);
+  const stuck = [...Map.groupBy(waiting, templateOf)].flatMap(([template, all]) => {
+    const lastGood = ofTemplate.get(template);
     if (lastGood === undefined) return [];
     // A deleted Secret stops the new pods of a controller on every node, while its older pods stay Ready.
     const isOnOneNode = all.every(({ nodeName }) => nodeName === all[0].nodeName);
@@ -102,6 +102,11 @@ function startOf({ object }: ClusterPod): number {
 
 function controllerOf({ namespace, name, controllers: [owner] }: ClusterPod): string {
   return `${owner?.kind ?? 'Pod'} ${namespace}/${owner?.name ?? name}`;
+}
+
+/** In a rollout, the pods of a StatefulSet or DaemonSet have different templates. */
+function templateOf(pod: ClusterPod): string {
+  return `${controllerOf(pod)} ${pod.labels.get('controller-revision-hash') ?? ''}`;
 }
 
 function conditionsOf({ object }: ClusterNode | ClusterPod): string[] {
