@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { run } from '../../../client/run.ts';
+import { screenTop } from '../../../client/terminal/first-screen.ts';
 import { condensed, shellCommand } from '../../../client/terminal/layout.ts';
 import { random } from '../../generate/random.ts';
 import { budget, controller, deployment, list, node, pod, statefulSet } from '../../kubernetes/objects.ts';
@@ -80,6 +81,17 @@ test.each([1, 2, 3, 4, 5])(
     expect(screen).toMatch(/(today →|You pay).*^Next: /ms);
   },
 );
+
+test('the second line of a proof displaces no warning', async () => {
+  const idle = await report(file(list(big, web)), '--steps', 'none');
+  const risks = Array.from({ length: 30 }, (_, i) => ({ code: 'x', source: 'input', message: `Risk ${i}.` }));
+  const [free, conditional] = ['0', '1'].map((alpha) => {
+    const options = { ...idle.plan.options, objective: { kind: 'weighted', alpha } };
+    const lines = screenTop({ ...idle, risks, plan: { ...idle.plan, options } }, 80);
+    return { lines: lines.length, warnings: lines.filter(({ isOfInput }) => isOfInput).length };
+  });
+  expect(conditional).toEqual({ ...free, lines: free.lines + 1 });
+});
 
 test('emptyDir data is a risk only for the pods that move', async () => {
   const cache = deployment('cache', ['big'], scratch);
