@@ -83,7 +83,7 @@ function toolOf({ manager = '' }: ManagedFieldsEntry): string | undefined {
   return MANAGERS.find(([pattern]) => pattern.test(manager))?.[1];
 }
 
-function setsReplicas({ fieldsV1 }: ManagedFieldsEntry): boolean {
+export function setsReplicas({ fieldsV1 }: ManagedFieldsEntry): boolean {
   const { 'f:spec': spec } = (fieldsV1 ?? {}) as { 'f:spec'?: Record<string, unknown> };
   return spec?.['f:replicas'] !== undefined;
 }
