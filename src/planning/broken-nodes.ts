@@ -24,8 +24,16 @@ export function withBrokenNodesOpen(snapshot: Snapshot): Snapshot {
   return withFaultNote({ ...snapshot, nodes }, ['node-broken']);
 }
 
+/** The nodes that the scheduler avoids too. It still fills a node that only looks broken. */
+export function cordonedNodes(snapshot: Pick<Snapshot, 'nodes' | 'warnings'>): Set<string> {
+  const broken = brokenNodesIn(snapshot);
+  return new Set(
+    snapshot.nodes.flatMap(({ name, unschedulable }) => (unschedulable && !broken.has(name) ? name : [])),
+  );
+}
+
 /** Each node's name with its signs, such as `n1 (KernelDeadlock=True)`, by name. */
-export function brokenNodesIn(snapshot: Snapshot): Map<string, string> {
+export function brokenNodesIn(snapshot: Pick<Snapshot, 'warnings'>): Map<string, string> {
   const signs = [...notedNodes(snapshot, 'broken-nodes')]
     .flatMap(([sign, nodes]) => nodes.map((node) => ({ node, sign })))
     .sort((a, b) => byName(a.node, b.node));

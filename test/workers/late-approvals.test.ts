@@ -1,6 +1,7 @@
 import { env } from 'cloudflare:workers';
 import { beforeEach, expect, test } from 'vitest';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { nodeNote } from '../../src/model/warnings/node-notes.ts';
 import { slowZoneSnapshot } from '../generate/slow-zone.ts';
 import { endJobs } from './end-jobs.ts';
 import { startApp } from './start-app.ts';
@@ -319,6 +320,12 @@ test.each([
   ['gone', cluster(), cluster({ a: 'gone' }), /^lapsed .*a is gone/],
   ['empty and cordoned', cluster(), drained(CORDONED), /^lapsed .*a is already empty/],
   ['only empty', cluster(), drained({}), /^approved/],
+  [
+    'empty, and only looks broken',
+    cluster(),
+    { ...drained(CORDONED), warnings: [nodeNote('broken-nodes', 'KernelDeadlock=True', ['a'])] },
+    /^approved/,
+  ],
   ['only cordoned', cluster(), cluster({ a: CORDONED }), /^approved/],
   ['still empty, and now cordoned', drained({}), drained(CORDONED), /^lapsed/],
   ['as drained as it was', drained(CORDONED), drained({ ...CORDONED, pricePerHour: 6 }), /^approved/],

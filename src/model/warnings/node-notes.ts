@@ -1,7 +1,7 @@
 /**
  * What a report needs to know about sets of nodes. These facts are entries of `warnings`, the one open list that every
  * release reads, with the nodes in `workloads`. They reach a plan only through the defaults of its options, so the
- * normal form and all views leave them out.
+ * normal form and all views leave them out. Only the broken nodes are stored with a snapshot.
  */
 import type { Snapshot } from '../snapshot.ts';
 

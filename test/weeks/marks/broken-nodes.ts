@@ -8,7 +8,7 @@ import type { Site, Story } from './site.ts';
 
 const FIVE = { prices: { a: 5, b: 4, c: 3, d: 1, e: 1 } };
 
-function reportFault({ cluster, store }: Site, ...names: string[]): void {
+export function reportFault({ cluster, store }: Site, ...names: string[]): void {
   for (const node of cluster.nodes.filter((each) => names.includes(nameOf(each)))) {
     const conditions = [...(node.status?.conditions ?? []), { type: 'KernelDeadlock', status: 'True' }];
     store.put({ ...node, status: { ...node.status, conditions } });

@@ -8,6 +8,7 @@ import { resume } from '../../../client/commands/resume.ts';
 import { rollback } from '../../../client/commands/rollback.ts';
 import { clock } from '../agent.ts';
 import { MINUTE } from '../cluster.ts';
+import { reportFault } from '../marks/broken-nodes.ts';
 import { PLAN_ENDED, type Story } from '../marks/site.ts';
 import type { App } from '../ordinary/apps.ts';
 import { type Apps, type Nodes, PINNED, type Scene, story } from '../rules/scene.ts';
@@ -181,6 +182,9 @@ export const WAITS: readonly Story[] = [
       for (const pod of scene.site.podsOf('web')) scene.editPod(pod, { topologySpreadConstraints: [spread] });
       assert.equal(await scene.run(drain, 'a', '--dry-run'), 1);
       scene.assertSaid(/Run kubectl cordon a, and drain again/);
+      reportFault(scene.site, 'a');
+      assert.equal(await scene.run(drain, 'a', '--dry-run'), 1);
+      assert.equal(scene.site.count(/Run kubectl cordon a, and drain again/), 2);
       scene.site.edit('a', {
         spec: {
           unschedulable: true,
