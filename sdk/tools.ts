@@ -4,9 +4,12 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 export const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'restow');
+const SQLITE_BUSY = 5;
 
 /** @returns standard output @throws Error with all output if the command fails */
 export async function run(
@@ -44,11 +47,32 @@ export async function cached(
   );
   const marker = join(folder, '.complete');
   if (existsSync(marker)) return folder;
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  await build(folder);
-  writeFileSync(marker, '');
-  return folder;
+  mkdirSync(CACHE, { recursive: true });
+  const lock = await lockOn(`${folder}.lock`);
+  try {
+    if (existsSync(marker)) return folder;
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder);
+    await build(folder);
+    writeFileSync(marker, '');
+    return folder;
+  } finally {
+    lock.close();
+  }
+}
+
+/** Concurrent suites need the same tools. Node has no file locks, but SQLite's also end with a process that is killed. */
+async function lockOn(file: string): Promise<DatabaseSync> {
+  const lock = new DatabaseSync(file);
+  for (;;) {
+    try {
+      lock.exec('BEGIN IMMEDIATE');
+      return lock;
+    } catch (error) {
+      if ((error as { errcode?: number }).errcode !== SQLITE_BUSY) throw error;
+      await sleep(200);
+    }
+  }
 }
 
 /** @param target such as `example.org/cmd/tool@v1.0.0` @returns the path of the program */
