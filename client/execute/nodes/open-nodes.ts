@@ -1,6 +1,7 @@
 /** Provisions ("opens") the new nodes of a plan, with Karpenter or with the user's `--open` command. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from 'kubernetes-types/core/v1';
+import { hasFault } from '../../../src/kubernetes/nodes/broken-nodes.ts';
 import { ZONE } from '../../../src/model/scheduling/pod-selection.ts';
 import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
@@ -56,9 +57,12 @@ export async function openNodes(context: RunContext, targets: readonly string[])
     lease.assert();
     if (performance.now() > end) return pause(journal, `new nodes did not become Ready in time: ${names()}`);
     if (journal.progress.waits === undefined) await journal.write({ waits: { for: 'nodes' } });
+    // A new node may report a fault until its drivers are up. The repair judges a fault that lasts.
+    const awaitsHealth =
+      !journal.runSpec.prices.ignoresFaults && performance.now() < end - timeouts.ready / 2;
     for (const each of [...waiting]) {
       if (await relaunchIfFailed(context, each, waiting)) continue;
-      if (await hasJoined(context, each)) waiting.delete(each);
+      if (await hasJoined(context, each, awaitsHealth)) waiting.delete(each);
     }
   }
   CommandLog.find(journal.progress.openClaims ?? '')?.end();
@@ -69,12 +73,12 @@ export async function openNodes(context: RunContext, targets: readonly string[])
  * Whether the node has started. Protects it from autoscalers as soon as it exists, and journals its real name
  * once it has started.
  */
-async function hasJoined(context: RunContext, planned: PlannedNode): Promise<boolean> {
+async function hasJoined(context: RunContext, planned: PlannedNode, awaitsHealth: boolean): Promise<boolean> {
   const { kube, journal, say } = context;
   const node = await findOpened(context, planned);
   if (node === undefined) return false;
   await shield(kube, journal.progress.run, [node]);
-  if (!hasStarted(node)) return false;
+  if (!hasStarted(node) || (awaitsHealth && hasFault(node.status?.conditions))) return false;
   await journal.write({ opened: { ...journal.progress.opened, [planned.name]: node.metadata?.name ?? '' } });
   say(`${planned.name} is Ready as ${node.metadata?.name}`);
   return true;

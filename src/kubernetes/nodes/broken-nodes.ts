@@ -49,6 +49,11 @@ export function brokenNodes(
   return broken;
 }
 
+/** Whether one of a node's conditions is a known fault. */
+export function hasFault(conditions: readonly { type: string; status: string }[] = []): boolean {
+  return conditions.some(({ type, status }) => FAULTS.has(`${type}=${status}`));
+}
+
 /** Tells reports and drains which unschedulable nodes the override would open. */
 export function brokenNotes(broken: ReadonlyMap<string, string[]>): NonNullable<Snapshot['warnings']> {
   return [...broken.keys()].sort().map((sign) => nodeNote('broken-nodes', sign, broken.get(sign) ?? []));
