@@ -4,6 +4,9 @@ import assert from 'node:assert/strict';
 import { drain } from '../../../client/commands/drain.ts';
 import { rollback } from '../../../client/commands/rollback.ts';
 import { nameOf } from '../cluster.ts';
+import { NODE_POOL } from '../ordinary/objects.ts';
+import { TYPES, ZONES } from '../ordinary/placement.ts';
+import { PINNED, Scene, story } from '../rules/scene.ts';
 import type { Site, Story } from './site.ts';
 
 const FIVE = { prices: { a: 5, b: 4, c: 3, d: 1, e: 1 } };
@@ -15,7 +18,69 @@ export function reportFault({ cluster, store }: Site, ...names: string[]): void 
   }
 }
 
+/** Plays Karpenter's part in a launch. The new node is Ready, but reports a fault of its network for a while. */
+function launchWithFault(site: Site, seconds: number): void {
+  const { cluster, store } = site;
+  const fault = { type: 'NetworkingReady', status: 'False' };
+  const recover = (): void => {
+    for (const node of cluster.nodes.filter((each) => nameOf(each) === 'new')) {
+      const conditions = node.status?.conditions?.filter(({ type }) => type !== fault.type);
+      store.put({ ...node, status: { ...node.status, conditions } });
+    }
+  };
+  site.watch = () => {
+    for (const claim of store.all('nodeclaims').filter(({ status }) => !status)) {
+      const { labels, annotations } = claim.metadata;
+      const type = TYPES.find(({ name }) => name === labels['node.kubernetes.io/instance-type']);
+      const nodeName = cluster.launch(
+        { name: 'new', type, zone: ZONES[0], pool: 'default' },
+        60_000,
+        (node) => {
+          cluster.after(1000 * seconds, recover);
+          const status = { ...node.status, conditions: [...node.status.conditions, fault] };
+          return { ...node, metadata: { ...node.metadata, annotations }, status };
+        },
+      );
+      store.put({ ...claim, status: { nodeName } });
+    }
+  };
+}
+
 export const BROKEN_NODES: readonly Story[] = [
+  ...[20, 3600].map(
+    (seconds): Story => ({
+      name: `a run ${seconds < 300 ? 'uses' : 'avoids'} a new node that reports a fault for ${seconds} s`,
+      prices: {},
+      async play(site) {
+        const scene = new Scene(site);
+        const type = TYPES.find(({ name }) => name === 'm6a.4xlarge');
+        site.store.put(NODE_POOL);
+        for (const name of 'abc') site.cluster.launch({ name, type, zone: ZONES[0], pool: 'default' }, 0);
+        site.cluster.playEvents();
+        await scene.start('web', 'a', 500);
+        for (const node of 'bc') await scene.start(`on-${node}`, node, 15_500, PINNED);
+        launchWithFault(site, seconds);
+        await scene.plan('--catalog');
+        const code = await scene.apply('--open', 'karpenter');
+        assert.deepEqual([code, scene.at('web')], seconds < 300 ? [0, 'new'] : [1, 'a']);
+      },
+    }),
+  ),
+  story(
+    'a drain with --evict-rest evicts nothing when its only target starts to look broken',
+    { a: [5], e: [5], b: [1], c: [1] },
+    { web: ['a', 1000], api: ['e', 1000], log: ['b', 100, PINNED], full: ['c', 7500, PINNED] },
+    async (scene) => {
+      const { site } = scene;
+      site.cluster.onMove = () => {
+        site.cluster.onMove = () => undefined;
+        reportFault(site, 'b');
+      };
+      assert.equal(await scene.run(drain, 'a', 'e', '--nodes-per-slot', '1', '--yes', '--evict-rest'), 0);
+      assert.deepEqual([site.count(/^Evicted/), site.count(/to avoid evictions.*: b \(/)], [0, 1]);
+      assert.deepEqual([scene.at('web'), scene.at('api')], ['b', 'b']);
+    },
+  ),
   ...[false, true].map(
     (isUnpinned): Story => ({
       name: `a rollback ${isUnpinned ? 'with --unpin returns a pod' : 'returns no pod'} to a node that looks broken`,
