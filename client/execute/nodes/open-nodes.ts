@@ -28,6 +28,8 @@ import {
 import { shield } from './shield.ts';
 
 const POLL_MS = 1_000;
+/** A new node may report a fault until its drivers are up. The repair judges a fault that lasts longer than this. */
+const FAULT_GRACE_MS = 120_000;
 /** Taints that a node has until it has fully started. */
 const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailable$/;
 
@@ -53,16 +55,15 @@ export async function openNodes(context: RunContext, targets: readonly string[])
       openClaims: undefined,
     });
   await requestNodes(context, [...waiting]);
+  const faultySince = new Map<PlannedNode, number>();
   for (const end = performance.now() + timeouts.ready; waiting.size > 0; await sleep(POLL_MS)) {
     lease.assert();
-    if (performance.now() > end) return pause(journal, `new nodes did not become Ready in time: ${names()}`);
+    if (performance.now() > end && !waiting.isSubsetOf(faultySince))
+      return pause(journal, `new nodes did not become Ready in time: ${names()}`);
     if (journal.progress.waits === undefined) await journal.write({ waits: { for: 'nodes' } });
-    // A new node may report a fault until its drivers are up. The repair judges a fault that lasts.
-    const awaitsHealth =
-      !journal.runSpec.prices.ignoresFaults && performance.now() < end - timeouts.ready / 2;
     for (const each of [...waiting]) {
       if (await relaunchIfFailed(context, each, waiting)) continue;
-      if (await hasJoined(context, each, awaitsHealth)) waiting.delete(each);
+      if (await hasJoined(context, each, faultySince)) waiting.delete(each);
     }
   }
   CommandLog.find(journal.progress.openClaims ?? '')?.end();
@@ -72,13 +73,26 @@ export async function openNodes(context: RunContext, targets: readonly string[])
 /**
  * Whether the node has started. Protects it from autoscalers as soon as it exists, and journals its real name
  * once it has started.
+ * @param faultySince the started nodes that await the end of a fault, which this function keeps current
  */
-async function hasJoined(context: RunContext, planned: PlannedNode, awaitsHealth: boolean): Promise<boolean> {
+async function hasJoined(
+  context: RunContext,
+  planned: PlannedNode,
+  faultySince: Map<PlannedNode, number>,
+): Promise<boolean> {
   const { kube, journal, say } = context;
+  const since = faultySince.get(planned);
+  faultySince.delete(planned);
   const node = await findOpened(context, planned);
   if (node === undefined) return false;
   await shield(kube, journal.progress.run, [node]);
-  if (!hasStarted(node) || (awaitsHealth && hasFault(node.status?.conditions))) return false;
+  if (!hasStarted(node)) return false;
+  const isFaulty = !journal.runSpec.prices.ignoresFaults && hasFault(node.status?.conditions);
+  if (isFaulty && (since === undefined || performance.now() < since + FAULT_GRACE_MS)) {
+    if (since === undefined) say(`Waiting for ${node.metadata?.name} to clear a fault`);
+    faultySince.set(planned, since ?? performance.now());
+    return false;
+  }
   await journal.write({ opened: { ...journal.progress.opened, [planned.name]: node.metadata?.name ?? '' } });
   say(`${planned.name} is Ready as ${node.metadata?.name}`);
   return true;

@@ -61,7 +61,7 @@ export const BROKEN_NODES: readonly Story[] = [
         for (const node of 'bc') await scene.start(`on-${node}`, node, 15_500, PINNED);
         launchWithFault(site, seconds);
         await scene.plan('--catalog');
-        const code = await scene.apply('--open', 'karpenter');
+        const code = await scene.apply('--open', 'karpenter', '--ready-timeout', '70');
         assert.deepEqual([code, scene.at('web')], seconds < 300 ? [0, 'new'] : [1, 'a']);
       },
     }),
