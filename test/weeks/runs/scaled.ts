@@ -88,6 +88,18 @@ export const SCALED: readonly Story[] = [
     assert.equal(await client.end(), 1);
     assertEnded(scene);
   }),
+  scaled('apply pauses on a broken spread although a pod of that workload is Pending', async (scene) => {
+    const { site } = scene;
+    appNamed(site, 'other').isBroken = true;
+    await scene.plan('--nodes-per-slot 1');
+    const client = beginApply(scene);
+    await site.until(() => !site.appsOn('a').includes('web'));
+    for (const node of 'abwxy')
+      site.edit(node, { spec: { taints: [{ key: 'full', effect: 'NoSchedule' }] } });
+    site.store.remove(site.podsOf('web').find(({ spec }) => spec?.nodeName === 'y') ?? assert.fail());
+    assert.equal(await client.end(), 1);
+    scene.assertSaid(/Paused: the run cannot finish, and the moves so far break the rule keep-spread/);
+  }),
   scaled('the agent removes its emptied node after a scale-down', async (scene) => {
     await startAgent(scene.site);
     await scaleDown(scene.site);
