@@ -28,8 +28,8 @@ import {
 import { shield } from './shield.ts';
 
 const POLL_MS = 1_000;
-/** A new node may report a fault until its drivers are up. The repair judges a fault that lasts longer than this. */
-const FAULT_GRACE_MS = 120_000;
+/** A new node may report a fault until its drivers are up. It gets at least this long, then the repair judges it. */
+const LEAST_GRACE_MS = 120_000;
 /** Taints that a node has until it has fully started. */
 const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailable$/;
 
@@ -88,7 +88,8 @@ async function hasJoined(
   await shield(kube, journal.progress.run, [node]);
   if (!hasStarted(node)) return false;
   const isFaulty = !journal.runSpec.prices.ignoresFaults && hasFault(node.status?.conditions);
-  if (isFaulty && (since === undefined || performance.now() < since + FAULT_GRACE_MS)) {
+  const grace = Math.max(LEAST_GRACE_MS, context.patience.ready / 2);
+  if (isFaulty && (since === undefined || performance.now() < since + grace)) {
     if (since === undefined) say(`Waiting for ${node.metadata?.name} to clear a fault`);
     faultySince.set(planned, since ?? performance.now());
     return false;

@@ -47,7 +47,7 @@ function launchWithFault(site: Site, seconds: number): void {
 }
 
 export const BROKEN_NODES: readonly Story[] = [
-  ...[20, 3600].map(
+  ...[20, 150, 3600].map(
     (seconds): Story => ({
       name: `a run ${seconds < 300 ? 'uses' : 'avoids'} a new node that reports a fault for ${seconds} s`,
       prices: {},
@@ -61,7 +61,7 @@ export const BROKEN_NODES: readonly Story[] = [
         for (const node of 'bc') await scene.start(`on-${node}`, node, 15_500, PINNED);
         launchWithFault(site, seconds);
         await scene.plan('--catalog');
-        const code = await scene.apply('--open', 'karpenter', '--ready-timeout', '70');
+        const code = await scene.apply('--open', 'karpenter', '--ready-timeout', seconds < 60 ? '70' : '600');
         assert.deepEqual([code, scene.at('web')], seconds < 300 ? [0, 'new'] : [1, 'a']);
       },
     }),
