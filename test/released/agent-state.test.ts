@@ -9,6 +9,7 @@ import { Ledger } from '../../client/agent/ledger.ts';
 import { publishedFigures, publishedReport } from '../../client/agent/published.ts';
 import { reportMetrics } from '../../client/agent/report-metrics.ts';
 import { agentStatus, statusText } from '../../client/agent/status.ts';
+import { mayRetry } from '../../client/execute/journal/failed-starts.ts';
 import { Journal } from '../../client/execute/journal/journal.ts';
 import { reportOf, reportText } from '../../client/execute/status/report.ts';
 import { metricsText } from '../../src/network/metrics-text.ts';
@@ -20,6 +21,7 @@ import evicting from './agent-state-4.json' with { type: 'json' };
 import evacuating from './agent-state-11-evacuation.json' with { type: 'json' };
 import paused from './agent-state-12-paused.json' with { type: 'json' };
 import removing from './journal-12-removal.json' with { type: 'json' };
+import retrying from './journal-15-retried.json' with { type: 'json' };
 import { releasesFrom } from './releases.ts';
 
 const AUTOMATIC_RUNS = releasesFrom('0.3').map(({ number }): typeof evicting =>
@@ -94,6 +96,18 @@ test('a released journal keeps the nodes that its removal command has reached', 
   const kube = cluster(removing);
   await (await Journal.read(kube))?.write({ stage: 'leave' });
   expect((await Journal.read(kube))?.progress).toMatchObject({ stage: 'leave', shuttingDown: ['a'] });
+});
+
+test('a released journal keeps the pods that may restart again', async () => {
+  const kube = cluster(retrying);
+  await (await Journal.read(kube))?.write({ stage: 'leave' });
+  const { progress } = (await Journal.read(kube)) as Journal;
+  const ownerReferences = [
+    { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid: 'db', controller: true },
+  ];
+  const mayRestart = (creationTimestamp: string) =>
+    mayRetry(progress, { metadata: { ownerReferences, creationTimestamp } });
+  expect(['2026-01-05T00:19:00Z', '2026-01-05T00:20:00Z'].map(mayRestart)).toEqual([true, false]);
 });
 
 const STATES = [released, evicting, ...AUTOMATIC_RUNS];

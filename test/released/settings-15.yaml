@@ -1,0 +1,2 @@
+unpin: [node-broken]
+maxMoves: 8
