@@ -3,6 +3,7 @@ import { Service } from '../../../client/agent/service.ts';
 import { statusText } from '../../../client/agent/status.ts';
 import { TriggerLimits } from '../../../client/agent/trigger-limits.ts';
 import * as outbound from '../../../server/outbound/fetch.ts';
+import { problemBody, problemResponse } from '../../../src/api/http/problem.ts';
 import { slowZoneSnapshot } from '../../generate/slow-zone.ts';
 
 const MINUTE = 60_000;
@@ -54,7 +55,7 @@ test('a service that refuses the limits gets the observations alone', async () =
   onTestFinished(() => void vi.restoreAllMocks());
   vi.spyOn(outbound, 'fetchOutside').mockImplementation(async (_, init) =>
     JSON.parse(String(init?.body)).options
-      ? Response.json({ detail: 'unknown field' }, { status: 422 })
+      ? problemResponse(problemBody('invalid-input', 'unknown field'))
       : Response.json({ outcome: 'kept' }),
   );
   const warn = vi.fn();

@@ -100,6 +100,27 @@ export const APPROVED_DRAINS: readonly Story[] = [
     await team.approve();
     await team.assertEnd('a', /^failed .*1 node leaving or unready/);
   }),
+  ...[300, 303].map((seconds) =>
+    teamStory(
+      `a drain that waits for its window outlasts ${seconds} s of a proxy's 404`,
+      { ...PARTLY_POOLED, policy: BEFORE_WINDOW.policy },
+      async (team) => {
+        await team.request(evacuate('d'));
+        await team.approve(2);
+        const { fetch } = globalThis;
+        Object.assign(globalThis, { fetch: async () => new Response('404 page not found', { status: 404 }) });
+        // The agent's limits change, so it tries to send them.
+        freeze(team);
+        await team.site.wait(seconds / 60);
+        Object.assign(globalThis, { fetch });
+        await team.site.wait(10);
+        await team.assertPlans('approved');
+        assert.equal(team.site.count(/Upgrade the server/), 0);
+        await team.site.wait(60);
+        await team.assertPlans('applied');
+      },
+    ),
+  ),
   teamStory('a freeze without an end fails an approved drain', PARTLY_POOLED, async (team) => {
     await team.request({ evacuate: { nodes: ['a'] } });
     freeze(team, {});
