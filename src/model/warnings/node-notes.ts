@@ -28,6 +28,11 @@ export function nodeNote(code: NodeNoteCode, subject: string, nodes: readonly st
   return { code, subject, workloads: nodes.toSorted(), message: `${subject} ${MEANING[code]}.` };
 }
 
+/** Tells reports and drains which unschedulable nodes the override would open. @param broken by sign */
+export function brokenNotes(broken: ReadonlyMap<string, readonly string[]>): Warning[] {
+  return [...broken.keys()].sort().map((sign) => nodeNote('broken-nodes', sign, broken.get(sign) ?? []));
+}
+
 /** The nodes of each note with this code, by its subject. */
 export function notedNodes(
   { warnings = [] }: Pick<Snapshot, 'warnings'>,
