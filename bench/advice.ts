@@ -3,7 +3,7 @@
  * features. Each line shows the option, and whether the plan does what the report said.
  */
 import { report as reportOf } from '../client/library.ts';
-import { SCREEN_LINES, screenAdvice, screenTop } from '../client/terminal/first-screen.ts';
+import { screenAdvice, screenTop } from '../client/terminal/first-screen.ts';
 import { billOf } from '../src/model/bill/statement.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
@@ -91,7 +91,7 @@ for (let seed = first; seed < first + count; seed++) {
   const { snapshot, options } = mixedFeatures(seed);
   const report = await reportOf(snapshot, { ...options, ...SEARCH });
   const top = screenTop(report, 80).map(({ text }) => text);
-  const screen = [...top, ...screenAdvice(report, 80, SCREEN_LINES - top.length)].join('\n');
+  const screen = [...top, ...screenAdvice(report, 80)].join('\n');
   for (const flag of new Set(screen.match(/--[a-z-]+/g))) {
     const advice = adviceOf(report).find((each) => each.flag === flag);
     const after = advice && (await reportOf(snapshot, { ...options, ...SEARCH, ...advice.options }));

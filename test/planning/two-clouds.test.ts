@@ -71,12 +71,13 @@ test.each(Object.entries(TWO_CLOUD_CASES))('%s', async (_, each) => each.verify(
 
 test('the first screen names unpriced traffic, even without room for its warning', async () => {
   const report = await reportOf(TWO_CLOUD_CASES['a region loses its last worker to an estimate']);
-  const screen = (lines: number) =>
-    screenTop(report, 80, lines)
+  const risk = { code: 'unmet', source: 'plan', message: 'A risk.' };
+  const screen = (worse: number) =>
+    screenTop({ ...report, risks: [...Array(worse).fill(risk), ...(report.risks ?? [])] }, 80)
       .map(({ text }) => text)
       .join('\n');
-  expect(screen(24)).toContain('Traffic charges are not in the bill');
-  expect(screen(12)).toContain('more warnings, including unpriced traffic');
+  expect(screen(0)).toContain('Traffic charges are not in the bill');
+  expect(screen(9)).toContain('more warnings, including unpriced traffic');
 });
 
 test('a guessed price does not depend on the other nodes', () => {

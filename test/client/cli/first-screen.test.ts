@@ -1,7 +1,9 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { embedded } from '../../../client/planner/embedded.ts';
 import { run } from '../../../client/run.ts';
 import { screenTop } from '../../../client/terminal/first-screen.ts';
 import { condensed, shellCommand } from '../../../client/terminal/layout.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
 import { random } from '../../generate/random.ts';
 import { budget, controller, deployment, list, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { big, harness, NO_RESERVE, priced, REGION, small, TYPE, web } from './harness.ts';
@@ -25,7 +27,6 @@ async function screenOf(...argv: string[]): Promise<string> {
   };
   await run(['plan', ...argv], { out, say: (text) => out(`${text}\n`), confirm: async () => false, env: {} });
   const lines = screen.trimEnd().split('\n');
-  expect(lines.length, screen).toBeLessThanOrEqual(24);
   expect(lines.filter(({ length }) => length > 80)).toEqual([]);
   return screen;
 }
@@ -61,14 +62,14 @@ function messyCluster(seed: number) {
   return list(nodes, ...workloads);
 }
 
-test('the example fits one screen, which has the bill, the risk, the further savings and the next command', async () => {
+test("the example's screen has the bill, the risk, the further savings and the next command", async () => {
   expect(await screenOf('examples/cluster/objects.json', '--work-limit', '200000')).toMatch(
     /^Save about [\d,]+ USD a month \(\d+ %\): 3,170 today → [\d,]+, at estimated prices\n.*! \d+ pods .*emptyDir data.*Save up to.*--catalog.*Already wrong: no room for 1 pending pod.*restow apply plan.json\n$/s,
   );
 });
 
 test.each([1, 2, 3, 4, 5])(
-  'messy cluster %i fits one screen, and loses no risk uncounted',
+  'messy cluster %i shows every step, and loses no risk uncounted',
   { tags: 'slow' },
   async (seed) => {
     const flags = [[], ['--allow-recreate', '--spot', ...NO_RESERVE], ['--make-room']][seed % 3];
@@ -77,20 +78,38 @@ test.each([1, 2, 3, 4, 5])(
     const { out } = await withReserve('plan', ...args, '-o', 'report');
     const counted = Number(/! (\d+) more warnings?:/.exec(screen)?.[1] ?? 0);
     const shown = (screen.match(/^ {2}! /gm)?.length ?? 0) - Math.sign(counted);
-    expect(shown + counted).toBe(JSON.parse(out).risks.length);
+    const { risks, steps }: Report = JSON.parse(out);
+    expect(shown + counted).toBe(risks?.length);
+    const saving = steps.slice(1).filter(({ status }) => status === 'saves');
+    expect(screen.match(/^ +\+[\d,.]+ {2}/gm) ?? []).toHaveLength(saving.length);
     expect(screen).toMatch(/(today →|You pay).*^Next: /ms);
   },
 );
 
-test('the second line of a proof displaces no warning', async () => {
+test.each([
+  [10, 'Risk 9.'],
+  [30, '21 more warnings: -o wide'],
+])('%i warnings get ten lines below the headline', async (length, last) => {
   const idle = await report(file(list(big, web)), '--steps', 'none');
-  const risks = Array.from({ length: 30 }, (_, i) => ({ code: 'x', source: 'input', message: `Risk ${i}.` }));
-  const [free, conditional] = ['0', '1'].map((alpha) => {
-    const options = { ...idle.plan.options, objective: { kind: 'weighted', alpha } };
-    const lines = screenTop({ ...idle, risks, plan: { ...idle.plan, options } }, 80);
-    return { lines: lines.length, warnings: lines.filter(({ isOfInput }) => isOfInput).length };
-  });
-  expect(conditional).toEqual({ ...free, lines: free.lines + 1 });
+  const risks = Array.from({ length }, (_, i) => ({ code: 'x', source: 'input', message: `Risk ${i}.` }));
+  const lines = screenTop({ ...idle, risks }, 80).map(({ text }) => text);
+  expect(lines[0]).toMatch(/^Nothing to save/);
+  expect(lines.slice(-10)).toEqual([
+    ...risks.slice(0, 9).map(({ message }) => `  ! ${message}`),
+    `  ! ${last}`,
+  ]);
+});
+
+test("the screen searches for the reserve's cost only where it could state it", async () => {
+  const solve = vi.spyOn(embedded, 'plan');
+  onTestFinished(() => solve.mockRestore());
+  const searches = async (dump: string, ...flags: string[]) => {
+    solve.mockClear();
+    await withReserve('plan', dump, '--time-limit', '600', ...flags);
+    return solve.mock.calls.filter(([{ options }]) => options.reserve === 'none').length;
+  };
+  const saving = file(list(big, small, priced('spare', 1), priced('other', 1), web));
+  expect([await searches(saving), await searches(saving, '-o', 'wide')]).toEqual([0, 1]);
 });
 
 test('emptyDir data is a risk only for the pods that move', async () => {
