@@ -61,7 +61,7 @@ export function shortfallWarnings(
   return [{ code: 'stopped-short', subject: 'strategy', message }];
 }
 
-/** The cheapest node that was empty from the start, and could take a replica from a dearer node that the plan keeps. */
+/** The cheapest node that was empty from the start, and could take a replica from a more expensive node that the plan keeps. */
 function cheaperEmptyNode(problem: Problem, schedule: Schedule): string | undefined {
   const { price, groupNode, groupMovable, groupWorkload, demand, capacity, use, resources } = problem;
   const progress = initialProgress(problem);

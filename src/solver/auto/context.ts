@@ -1,3 +1,4 @@
+import { type HostPool, hostPoolsOf } from '../../model/problem/host-pools.ts';
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import type { Engine } from '../highs.ts';
 import { unlessTooLarge } from '../ilp/attempt.ts';
@@ -23,6 +24,7 @@ export class Context {
   isRelaxation = false;
   #model: SelectionModel | undefined;
   #replicas: Replicas | undefined;
+  #hostPools: readonly HostPool[] | undefined;
   #cells: { readonly value: Cells | undefined } | undefined;
   #placementModel: { readonly value: PlacementModel | null } | undefined;
 
@@ -55,6 +57,11 @@ export class Context {
 
   get pools(): readonly Pool[] {
     return this.model.pools;
+  }
+
+  get hostPools(): readonly HostPool[] {
+    this.#hostPools ??= hostPoolsOf(this.problem);
+    return this.#hostPools;
   }
 
   /** Undefined where there is no location search. */

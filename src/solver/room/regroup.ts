@@ -136,7 +136,7 @@ function placer(
   const distance = nodes.map((node) =>
     Math.min(Number.MAX_VALUE, Math.max(radius, latency.delay(centre, problem.location[node]))),
   );
-  // Noise lets a larger or dearer node come first.
+  // Noise lets a larger or more expensive node come first.
   const spread = [1, 50, 800][random.below(3)];
   const noise = nodes.map(() => 100 + random.below(spread));
   return (pod) => {

@@ -18,22 +18,18 @@ import { sum } from '../selection/node-classes.ts';
 import { guidingAlpha, offer, type State } from '../state.ts';
 import { SWAPS } from '../tuning.ts';
 import { Fleets, type NodeSet } from './fleets.ts';
-import { Mending } from './mending.ts';
+import { Mending, PROMISING_MOVE_COST } from './mending.ts';
 import { Swaps } from './swaps.ts';
 
 /** The margin of a fleet, in its largest nodes. */
 const LOSSES = { first: 2.5, most: 4, onSuccess: 0.04, onFailure: 0.06 };
 /** Temperatures, as shares of the mean price of a node. */
 const HEAT = { far: 0.01, near: 0.05, acceptance: 0.05 };
-/** Times that a plan which fails in fresh orders is mended further. */
-const MOST_RETESTS = 2;
 /**
  * In mean nodes: what a fleet must promise to save in order to be tried for certain. One that promises nothing is tried
  * with the least chance. A promise counts this share of the evictions as needless.
  */
 const PROMISE = { certain: 0.2, leastChance: 0.1, evictions: 0.3 };
-/** Beside a saving that large, moves hardly matter while the reserve is mended. */
-const PROMISING_MOVE_COST = 0.1;
 
 /** The most work units of the phase at the default limit. */
 export function swapWork(problem: Problem): number {
@@ -194,26 +190,11 @@ class SwapSearch {
     const packing = this.#packing;
     yield* this.#mending.restore(packing.replicas.home);
     if (packing.value >= this.#best) return packing.value <= limit;
-    if (!(yield* this.#harden(patience))) return false;
+    if (!(yield* this.#mending.harden(this.#state.best, this.#best, patience))) return false;
     const { schedule, stuck } = yield* orderMoves(packing);
     if (stuck.length > 0) return false;
     yield* offer(packing.problem, this.#state, schedule);
     if (this.#state.best === schedule) this.#best = packing.value;
     return true;
-  }
-
-  /** Mends the packing in fresh orders while it stays the best. @returns whether it ends robust, or at least tolerable */
-  *#harden(patience: number): Task<boolean> {
-    const [packing, mending] = [this.#packing, this.#mending];
-    let tolerable: number | undefined;
-    for (let retests = 0; packing.value < this.#best; retests++) {
-      const verdict = mending.testFresh(this.#state.best);
-      if (verdict === 'robust') return true;
-      if (verdict === 'tolerable') tolerable = packing.mark();
-      if (retests === MOST_RETESTS || !(yield* mending.mend(patience))) break;
-      yield* mending.restore(packing.replicas.home);
-    }
-    if (tolerable !== undefined) packing.rollBack(tolerable);
-    return tolerable !== undefined;
   }
 }
