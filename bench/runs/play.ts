@@ -26,6 +26,10 @@ import { watchPeaks } from './peaks.ts';
 
 const BROKEN_SHARE = 1 / 200;
 const LONGEST_RUN_MIN = 300;
+/** The minutes after which the removed nodes are counted. The agent is watched until the last. */
+const MARKS = [15, 30, 60, 120];
+/** The agent's work is done once a run ends with this share of the nodes removed. */
+const ENOUGH = 0.9;
 
 interface Shape {
   readonly nodes: number;
@@ -91,7 +95,7 @@ async function savePlan({ site, file }: Scene): Promise<Plan> {
   return JSON.parse(readFileSync(file, 'utf8'));
 }
 
-/** Measures from the journal's creation until the run ends or pauses. */
+/** Measures from the first journal's creation: one run of `apply`, or all that the agent needs. */
 export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figures> {
   return withFleet(shape, async (fleet, measure, model) => {
     const { scene, history, deployments } = fleet;
@@ -100,7 +104,15 @@ export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figur
     for (const { name } of draws.shuffled(deployments).slice(0, Math.ceil(BROKEN_SHARE * deployments.length)))
       fleet.broken.set(name, 'ImagePullBackOff');
     keepChanging(fleet, draws);
-    let begun: { planned: string[]; blocked: string[]; read: () => Figures } | undefined;
+    let begun: { at: number; planned: string[]; free: Set<string>; read: () => Figures } | undefined;
+    const removedBy = (minutes = Infinity): number =>
+      new Set(
+        history
+          .all('deleted')
+          .flatMap(({ node, at }) =>
+            begun?.free.has(node) && at <= begun.at + minutes * MINUTE ? node : [],
+          ),
+      ).size;
     const peaks = watchPeaks(site);
     let computing: ComputingTime | undefined;
     const usage = (): Figures => ({
@@ -113,12 +125,10 @@ export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figur
         shape.log(
           `Batch: ${JSON.stringify({ removed: fleet.removed.length, ...usage() }, (_, value) => (typeof value === 'number' ? Math.round(value) : value))}`,
         );
-      if (is === 'run')
-        begun ??= {
-          planned: journalSlots(scene).flatMap(({ emptied }) => emptied),
-          blocked: fleet.nodesOfBroken,
-          read: measure(),
-        };
+      if (is !== 'run' || begun) return;
+      const planned = journalSlots(scene).flatMap(({ emptied }) => emptied);
+      const free = new Set(planned).difference(new Set(fleet.nodesOfBroken));
+      begun = { at: clock.now, planned, free, read: measure() };
     };
     if (by === 'apply') {
       await savePlan(scene);
@@ -134,19 +144,30 @@ export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figur
       void agentElection(site.store.kube).serve(new AbortController().signal, shape.log, () =>
         Promise.resolve(),
       );
-      await site.wait(LONGEST_RUN_MIN, () => begun && !site.hasRun);
+      await site.wait(LONGEST_RUN_MIN, () => begun);
+      await site.wait(
+        Math.max(...MARKS),
+        () => !site.hasRun && removedBy() >= ENOUGH * (begun?.free.size ?? 0),
+      );
     }
-    const { planned, blocked } = begun ?? assert.fail('no run began');
-    const [used, { removed }] = [usage(), fleet];
-    const free = planned.filter((node) => !blocked.includes(node));
+    const { planned, free } = begun ?? assert.fail('no run began');
+    const [used, { removed, cordons }] = [usage(), fleet];
     return {
       planned: planned.length,
-      withoutBroken: free.length,
-      removedOfThose: free.filter((node) => removed.includes(node)).length,
+      withoutBroken: free.size,
+      ...Object.fromEntries(MARKS.map((minutes) => [`after${minutes}`, removedBy(minutes)])),
+      removedOfThose: removedBy(),
       removed: removed.length,
+      runs: history.all('run').length,
       paused: site.count(/^Paused/),
+      batches: history.all('batch').length,
       moves: history.all('adopted').length,
       lostReplicas: fleet.lostReplicas,
+      halfDrained: Math.max(...cordons.map(({ halfDrained }) => halfDrained)),
+      budget: cordons[0].budget,
+      mostOfBudgetPercent: Math.max(
+        ...cordons.map(({ halfDrained, budget }) => (100 * halfDrained) / budget),
+      ),
       ...(by === 'agent' && { overBudget: [...keepsPoolBudget(history)].length }),
       ...used,
     };

@@ -1,5 +1,6 @@
 /** A cluster of any size in one NodePool, with the API server and the kubelets of the random test. */
-import type { EnvVar } from 'kubernetes-types/core/v1';
+import type { EnvVar, Node } from 'kubernetes-types/core/v1';
+import type { Stored } from '../../client/memory-kube.ts';
 import { random } from '../../generate/random.ts';
 import { isUp } from '../cluster.ts';
 import type { Site } from '../marks/site.ts';
@@ -8,11 +9,12 @@ import { GROUPS } from '../ordinary/draw.ts';
 import { REAL_NAMES, workloadName } from '../ordinary/names.ts';
 import { KARPENTER_POOL, NAMESPACE, nodePoolWith } from '../ordinary/objects.ts';
 import { evictable, type MachineType, ZONES } from '../ordinary/placement.ts';
+import { poolStateOf } from '../ordinary/pool-budget.ts';
 import { Scene } from '../rules/scene.ts';
 import { ApiServer, factsOf } from '../runs/api-server.ts';
 import { USUAL_STOPS } from '../runs/draw-times.ts';
 import type { StartFailure, Traits } from '../runs/drawn.ts';
-import { History } from '../runs/history.ts';
+import { type Entry, History } from '../runs/history.ts';
 import { Kubelets } from '../runs/kubelets.ts';
 import { isReplacement } from '../runs/state.ts';
 import { Wire } from './wire.ts';
@@ -49,6 +51,12 @@ export async function populate(site: Site, nodes: number, seed: number): Promise
   return traits;
 }
 
+type NodePool = Stored & { spec: { disruption: { budgets: { nodes: string }[] } } };
+
+function isCordoned(object: Stored | undefined): boolean {
+  return object?.kind === 'Node' && (object as Node).spec?.unschedulable === true;
+}
+
 /** Records what a run does to a site, and what it asks of the API server. */
 export class Fleet {
   readonly history = new History();
@@ -56,6 +64,10 @@ export class Fleet {
   readonly broken = new Map<string, StartFailure>();
   readonly scene: Scene;
   readonly wire: Wire;
+  /** The half-drained nodes and the budget after each of Restow's cordons. Nodes of broken workloads do not count. */
+  readonly cordons: { readonly halfDrained: number; readonly budget: number }[] = [];
+  /** The pods whose removal has left their workload with fewer Ready pods than before the batch. */
+  readonly #missed = new Set<string>();
 
   constructor(site: Site, traits: Readonly<Record<string, Traits>> = {}, poolBudget = '10%') {
     const { cluster, store } = site;
@@ -68,7 +80,41 @@ export class Fleet {
     kubelets.onArrival = (pod, failure, workS) =>
       this.history.note('placed', { ...factsOf(pod), isSteered: isReplacement(pod), failure, workS });
     cluster.startMsOf = ({ name }) => 1000 * (traits[name]?.startS ?? 5);
+    this.#watchCordons();
+    this.#watchReplicas();
     this.wire = new Wire(store);
+  }
+
+  #watchCordons(): void {
+    const { cluster, store } = this.scene.site;
+    const put = store.put.bind(store);
+    store.put = (object, plural) => {
+      const closes = isCordoned(object) && !isCordoned(store.named(object));
+      const stored = put(object, plural);
+      if (!closes) return stored;
+      const [pool] = store.all<NodePool>('nodepools');
+      const { limit, halfDrained } = poolStateOf(cluster, pool.spec.disruption.budgets[0].nodes);
+      const { size } = new Set(halfDrained).difference(new Set(this.nodesOfBroken));
+      this.cordons.push({ halfDrained: size, budget: limit });
+      return stored;
+    };
+  }
+
+  #watchReplicas(): void {
+    const [{ site }, { history }] = [this.scene, this];
+    const readyOf = (name: string): number =>
+      site.podsOf(name).filter((pod) => site.cluster.serves(pod)).length;
+    const note = history.note.bind(history);
+    let before = new Map<string, number>();
+    history.note = (is, facts) => {
+      const entry = { is, ...facts } as Entry;
+      if (entry.is === 'batch')
+        before = new Map(Array.from(site.cluster.apps.keys(), (name) => [name, readyOf(name)]));
+      // The pod still counts at this point.
+      if (entry.is === 'gone' && entry.isLoss && readyOf(entry.app) <= (before.get(entry.app) ?? Infinity))
+        this.#missed.add(entry.uid);
+      note(is, facts);
+    };
   }
 
   get deployments(): App[] {
@@ -86,8 +132,9 @@ export class Fleet {
     return this.history
       .all('gone')
       .filter(
-        ({ isLoss, hasDeletionCost, uid, node, at }) =>
-          isLoss && (hasDeletionCost || stopped.has(uid) || at >= (deletedAt.get(node) ?? Infinity)),
+        ({ hasDeletionCost, uid, node, at }) =>
+          this.#missed.has(uid) &&
+          (hasDeletionCost || stopped.has(uid) || at >= (deletedAt.get(node) ?? Infinity)),
       ).length;
   }
 
