@@ -1,13 +1,19 @@
-import type { BatchContext } from '../context.ts';
+import type { Pod } from 'kubernetes-types/core/v1';
+import type { Collected } from '../../cluster/collect.ts';
+import type { BatchContext, RunContext } from '../context.ts';
 import { idleNodes } from '../end-run.ts';
 import type { Journal } from '../journal/journal.ts';
 import { BY, lookUp } from '../observe/indexes.ts';
 import { nodeNamed } from '../observe/nodes.ts';
-import { isLive } from '../observe/pods.ts';
-import { approvalOf, movesOf, sourcesOf } from '../plan/approval.ts';
+import { controllerOf, isLive } from '../observe/pods.ts';
+import { approvalOf, finishedMoves, movesOf, sourcesOf } from '../plan/approval.ts';
 import type { Group } from '../plan/group.ts';
+import { markNodes } from './apply-marks.ts';
 import { isUnneeded } from './emptied-label.ts';
 import { heldNodes } from './held-room.ts';
+import { marksOf } from './marks.ts';
+import { PoolBudgets } from './pool-budgets.ts';
+import { mustLeave } from './retention.ts';
 
 /**
  * Nodes that the current slot drains or clears for pending pods, and that no later move needs. Where the scheduler
@@ -21,15 +27,58 @@ export function nodesToCordon(
   const rest = runSpec.slots.slice(progress.slot);
   const targets = new Set(movesOf(rest).map(({ to }) => to));
   const closing = new Set([...rest.flatMap(({ emptied }) => emptied), ...heldNodes(approval)]);
-  // An only replica gets the same care, because it misses its gate if the client stops.
-  const mayStray = ({ way: method, controller }: Group): boolean =>
-    method === 'evict' ||
-    (method === 'recreate' && lookUp(pods, BY.controller, controller.uid).filter(isLive).length < 2);
-  if (!underWay?.groups.some(mayStray))
+  if (!underWay?.groups.some((group) => mayStray(group, lookUp(pods, BY.controller, group.controller.uid))))
     return [...closing.intersection(sourcesOf(rest[0].moves)).difference(targets)];
   // A cordon would restart Cluster Autoscaler's wait for an unneeded node, which the scheduler avoids anyway.
   const idle = idleNodes(approval, runSpec.terms ?? {}).filter(
     (name) => !isUnneeded(nodeNamed(nodes.all, name) ?? {}),
   );
   return [...closing.union(new Set(idle)).difference(targets)];
+}
+
+/** Whether the scheduler may place a successor. An only replica misses its gate if the client stops. */
+function mayStray({ way, controller }: Group, pods: readonly Pod[]): boolean {
+  const isOwn = (pod: Pod): boolean => isLive(pod) && controllerOf(pod)?.uid === controller.uid;
+  return way === 'evict' || (way === 'recreate' && pods.filter(isOwn).length < 2);
+}
+
+/** The nodes to empty that still have a pod for the run to move. A Job ends by itself. */
+function unfinishedNodes({ runSpec }: Journal, collected: Collected): string[] {
+  const pods = collected
+    .all('Pod')
+    .filter((pod) => mustLeave(pod, runSpec) && controllerOf(pod)?.kind !== 'Job');
+  const occupied = new Set(pods.map(BY.node));
+  return approvalOf(runSpec).drain.filter((node) => occupied.has(node));
+}
+
+/** Those of the unfinished nodes that a pod has left. */
+export function halfDrainedNodes(journal: Journal, collected: Collected): string[] {
+  const begun = sourcesOf(finishedMoves(journal.runSpec.slots, journal.progress));
+  return unfinishedNodes(journal, collected).filter((node) => begun.has(node));
+}
+
+/**
+ * Uncordons the nodes that the agent's run has cordoned but not begun, if they exceed their NodePool's budget. A restart,
+ * a wait for Jobs, or a slot that a repair has ended leaves such cordons.
+ * @param groups the batch that is about to begin
+ */
+export async function liftEarlyCordons(
+  { kube, journal, hold }: RunContext,
+  groups: readonly Group[],
+  collected: Collected,
+): Promise<void> {
+  const { runSpec, progress } = journal;
+  if (!hold || progress.isBack || groups.some((group) => mayStray(group, collected.all('Pod')))) return;
+  const nodes = collected.all('Node');
+  const sources = sourcesOf(runSpec.slots[progress.slot].moves);
+  const draining = [...halfDrainedNodes(journal, collected), ...sources];
+  const staying = new Set([...draining, ...heldNodes(approvalOf(runSpec))]);
+  const early = unfinishedNodes(journal, collected).filter(
+    (name) => !staying.has(name) && marksOf(nodeNamed(nodes, name) ?? {}).cordonedBy === progress.run,
+  );
+  if (early.length === 0) return;
+  const sets = early.map((name) => [name]);
+  const allowed = (await PoolBudgets.read(kube, nodes)).allowedOf(sets, 'Underutilized', draining);
+  const excess = early.filter((name) => !allowed.includes(name));
+  await markNodes(kube, excess, 'open', { journal });
 }

@@ -1,7 +1,7 @@
 /** Lays out a fixed case in which the pods of expensive nodes move to cheap ones. */
 import { apply } from '../../../client/commands/apply.ts';
 import type { Story } from '../marks/site.ts';
-import type { App } from '../ordinary/apps.ts';
+import { type App, app } from '../ordinary/apps.ts';
 import { type Apps, type Nodes, PINNED, story } from '../rules/scene.ts';
 import { Client } from '../runs/client.ts';
 import { Fleet } from './fleet.ts';
@@ -58,4 +58,18 @@ export function beginApply({ scene }: Fleet, ...flags: string[]): Client {
 export async function awaitMove({ scene: { site }, history }: Fleet, nth = 1): Promise<void> {
   await site.until(() => history.all('begin').length >= nth);
   await site.wait(0.05);
+}
+
+/** During each batch, a new pod starts on a node that is still to be drained. So each batch is followed by a repair. */
+export function addLatecomers({ scene: { site }, history }: Fleet): void {
+  const { cluster, store } = site;
+  const add = (name: string): void => {
+    const nodeName = [...site.inUse].findLast((node) => !`wxyz${site.cordoned}`.includes(node));
+    if (nodeName === undefined) return;
+    cluster.apps.set(name, app(name, 1, 100, 64));
+    cluster.reconcile();
+    for (const pod of site.podsOf(name)) store.put({ ...pod, spec: { ...pod.spec, nodeName } });
+  };
+  history.onEntry = ({ is, at }) =>
+    is === 'batch' && history.all('batch').length < 4 && cluster.after(1, () => add(`late${at}`));
 }

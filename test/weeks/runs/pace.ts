@@ -6,10 +6,13 @@ import type { Finding } from './exceptions.ts';
 import type { Entry, History } from './history.ts';
 import type { RunPromise } from './promises.ts';
 
+const OVERRUN = /Beginning (.*) while the pods on .* cannot move yet/g;
+
 interface Batch {
   readonly begin: Entry<'batch'>;
   readonly sources: readonly string[];
   readonly lastMoveAt: number;
+  readonly restarts: boolean;
 }
 
 /** The batches that took a pod off its node, except those of a rollback. */
@@ -24,7 +27,8 @@ export function batchesOf(history: History): Batch[] {
           !added.has(each.uid) && each.node && (each.is === 'gone' ? each.hasDeletionCost : !each.isCopy),
       );
     if (left.length === 0 || history.before(begin).isBack) return [];
-    return { begin, sources: left.map(({ node }) => node), lastMoveAt: left[left.length - 1].at };
+    const restarts = own.all('begin').some(({ way }) => way === 'restart');
+    return { begin, sources: left.map(({ node }) => node), lastMoveAt: left[left.length - 1].at, restarts };
   });
 }
 
@@ -84,6 +88,24 @@ export function* keepsPoolBudget(history: History): Iterable<Finding> {
     if (pool && exceedsBudget(pool, [node])) yield ["a deletion exceeds the NodePool's budget"];
 }
 
+/**
+ * The agent begins no node while the half-drained ones use up the budget, unless it logs that their pods cannot move.
+ * @param log the agent's output
+ */
+export function* finishesBegunNodes(history: History, log: string): Iterable<Finding> {
+  const excused = Array.from(log.matchAll(OVERRUN), ([, nodes]) => nodes.split(/, | and /)).flat();
+  const begun = new Set<string>();
+  for (const { begin, sources, restarts } of batchesOf(history)) {
+    const added = sources.filter((node) => !begun.has(node));
+    for (const node of sources) begun.add(node);
+    if (!begin.pool || added.every((node) => excused.includes(node))) continue;
+    // While a pod restarts, the run cordons all nodes that are to go, so that its successor lands on none of them.
+    const halfDrained = begin.pool.halfDrained.filter((node) => !restarts || begun.has(node));
+    if (new Set([...halfDrained, ...sources]).size > begin.pool.limit)
+      yield ["more nodes are half drained than the NodePool's budget allows"];
+  }
+}
+
 /** An autoscaler would evict a failed workload from a node that its neighbours have left. */
 function* keepsNeighbours(history: History, { by, goal, apps }: Drawn): Iterable<Finding> {
   if (goal || (by !== 'apply' && by !== 'agent')) return;
@@ -103,4 +125,10 @@ function* keepsNeighbours(history: History, { by, goal, apps }: Drawn): Iterable
   }
 }
 
-export const PACE: Record<string, RunPromise> = { keepsSlotLimit, soaks, keepsPoolBudget, keepsNeighbours };
+export const PACE: Record<string, RunPromise> = {
+  keepsSlotLimit,
+  soaks,
+  keepsPoolBudget,
+  finishesBegunNodes: (history) => finishesBegunNodes(history, history.last('exit')?.said ?? ''),
+  keepsNeighbours,
+};
