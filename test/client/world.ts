@@ -14,6 +14,7 @@ import {
 import type { Group } from '../../client/execute/plan/group.ts';
 import { MOVE } from '../../src/kubernetes/pins/annotations.ts';
 import type { Random } from '../generate/random.ts';
+import { OWNED_COPY } from '../kubernetes/objects.ts';
 
 /**
  * A simulated Deployment whose controllers lag: the ReplicaSet acts on an old view, pods start slowly, and the client
@@ -169,7 +170,7 @@ export class World {
         const annotations = { [MOVE]: step.errand.id };
         // A move's copy has a fixed name, so a second one is refused.
         if (this.live.filter((each) => moveOf(each) === step.errand.id).length > step.before) return;
-        this.pods.push({ ...made, metadata: { uid: uidOf(made), annotations } });
+        this.pods.push({ ...made, metadata: { uid: uidOf(made), annotations, ...OWNED_COPY } });
         return;
       }
       case 'adopt':

@@ -63,6 +63,11 @@ export function controller(apiVersion: string, kind: string, name: string, uid?:
   };
 }
 
+/** The owner reference that Restow gives a copy. It is not yet the controller. */
+export const OWNED_COPY = {
+  ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'set', uid: 'set' }],
+};
+
 /** A settled Deployment, its ReplicaSet, and a pod `name-0`, `name-1`, … on each of the nodes. */
 export function deployment(
   name: string,

@@ -6,17 +6,20 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { hasLowestCost } from '../decide/adopt/steps.ts';
-import { controllerOf, isLive, podPath } from '../observe/pods.ts';
+import { controllerOf, formerMoveOf, isLive, podPath } from '../observe/pods.ts';
 import { type Group, stopsFirst } from '../plan/group.ts';
 import { deletionCostPatch } from './act.ts';
 
-/** The live pods of a batch that have the lowest deletion cost. */
+/** The live pods of a batch that have the lowest deletion cost, also if they have left their controller since. */
 export function cheapenedPods(groups: readonly Group[], pods: Iterable<Pod>): Pod[] {
-  const controllers = new Set(
-    groups.flatMap(({ way, controller }) => (stopsFirst(way) ? [] : controller.uid)),
+  const keys = new Set<string | undefined>(
+    groups.flatMap(({ way, controller, errands }) =>
+      stopsFirst(way) ? [] : [controller.uid, ...errands.flatMap(({ uid, id }) => [uid, id])],
+    ),
   );
+  const keysOf = (pod: Pod) => [controllerOf(pod)?.uid, pod.metadata?.uid, formerMoveOf(pod)];
   return [...pods].filter(
-    (pod) => isLive(pod) && hasLowestCost(pod) && controllers.has(controllerOf(pod)?.uid ?? ''),
+    (pod) => isLive(pod) && hasLowestCost(pod) && keysOf(pod).some((key) => key && keys.has(key)),
   );
 }
 

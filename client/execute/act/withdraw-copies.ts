@@ -10,7 +10,7 @@ import { withdrawalSteps } from '../decide/adopt/steps.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
 import { wantedPods } from '../guard/needed-pods.ts';
 import { removedBy } from '../guard/removal.ts';
-import { controllerOf, isLive, isReady, isSpareCopy, moveOf, podsIn } from '../observe/pods.ts';
+import { controllerOf, isLive, isOwnCopy, isReady, isSpareCopy, moveOf, podsIn } from '../observe/pods.ts';
 import { asObserved, DETECTION_SPREAD_MS, isFailureFresh, readyNodes } from '../observe/serving.ts';
 import { rolloutOf } from '../observe/watcher.ts';
 import type { Group } from '../plan/group.ts';
@@ -69,7 +69,7 @@ export async function withdrawCopies(kube: Kube, all: readonly Group[], run?: st
       const { live, copies, wanted } = podsOfGroup(group, pods, nodes, deployments, run);
       const spare = copies.filter(isSpareCopy);
       const isChoosing =
-        live.length - spare.length > wanted || copies.some((pod) => !controllerOf(pod) && !isSpareCopy(pod));
+        live.length - spare.length > wanted || copies.some((pod) => isOwnCopy(pod) && !isSpareCopy(pod));
       if (isChoosing && performance.now() - wroteAt < ADOPTION_MS) return false;
       const steps = withdrawalSteps(group, live, spare, wanted);
       for (const step of steps.filter((each) => !(isUncertain && isReady(removedBy(each) ?? {})))) {

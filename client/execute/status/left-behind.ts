@@ -5,7 +5,7 @@ import { podKey } from '../../../src/rules/pod-key.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
 import { outageOfNamed } from '../observe/nodes.ts';
-import { isLive, isSpareCopy, moveOf, nameOf } from '../observe/pods.ts';
+import { formerMoveOf, isLive, isSpareCopy, moveOf, nameOf } from '../observe/pods.ts';
 import { movesOf } from '../plan/approval.ts';
 import { brokenLimitsNow, brokenText } from '../plan/broken-limits.ts';
 
@@ -15,6 +15,8 @@ export interface LeftBehind {
   readonly brokenLimits?: readonly Violation[];
   /** Copies that no controller has adopted, as `namespace/name`. */
   readonly uncontrolledCopies?: readonly string[];
+  /** Pods with the run's annotation that have lost their owner. Restow never removes them. */
+  readonly ownerlessPods?: readonly string[];
   /** The run's originals and replacements on nodes that have failed. */
   readonly podsOnFailedNodes?: readonly {
     readonly pod: string;
@@ -32,6 +34,7 @@ export async function leftBehind(context: Reader): Promise<LeftBehind> {
   const originals = new Set(movesOf([...runSpec.slots, ...(runSpec.deferred ?? [])]).map(podKey));
   const own = pods.filter((pod) => moveOf(pod)?.startsWith(`${progress.run}/`) || originals.has(nameOf(pod)));
   const copies = own.filter((pod) => isLive(pod) && isSpareCopy(pod)).map(nameOf);
+  const ownerless = pods.filter((pod) => isLive(pod) && formerMoveOf(pod)?.startsWith(`${progress.run}/`));
   const lost = own.flatMap((pod) => {
     const node = pod.spec?.nodeName;
     const why = node && outageOfNamed(nodes, node);
@@ -41,6 +44,7 @@ export async function leftBehind(context: Reader): Promise<LeftBehind> {
   return {
     ...(broken.length > 0 && { brokenLimits: broken }),
     ...(copies.length > 0 && { uncontrolledCopies: copies }),
+    ...(ownerless.length > 0 && { ownerlessPods: ownerless.map(nameOf) }),
     ...(lost.length > 0 && { podsOnFailedNodes: lost }),
   };
 }
@@ -48,12 +52,14 @@ export async function leftBehind(context: Reader): Promise<LeftBehind> {
 export function leftBehindLines({
   brokenLimits,
   uncontrolledCopies,
+  ownerlessPods,
   podsOnFailedNodes = [],
 }: LeftBehind): string[] {
   return [
     brokenLimits && brokenText(brokenLimits),
     uncontrolledCopies &&
       `these copies have no controller, so a rollout would not replace them: ${uncontrolledCopies.join(', ')}`,
+    ownerlessPods && `these pods have no owner, so Restow leaves them alone: ${ownerlessPods.join(', ')}`,
     ...podsOnFailedNodes.map(({ pod, node, why }) => `${pod} is left on ${node}, which ${why}`),
   ].flatMap((text) => (text ? `Warning: ${text}` : []));
 }

@@ -12,6 +12,7 @@ import { reconcileGroups } from '../../../client/execute/control-loop.ts';
 import { Interrupted, type Lease } from '../../../client/execute/journal/lease.ts';
 import type { Group } from '../../../client/execute/plan/group.ts';
 import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
+import { OWNED_COPY } from '../../kubernetes/objects.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-settle-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -40,6 +41,7 @@ function copyOf(name: string, version: number, more: object, waiting?: string): 
       name: `${name}-new`,
       resourceVersion: String(version),
       annotations: { [MOVE]: `run/${name}` },
+      ...OWNED_COPY,
       ...more,
     },
     spec: { nodeName: 'cheap', containers: [] },

@@ -8,7 +8,7 @@ import type { Observed } from '../../../client/execute/decide/step.ts';
 import { guardRemovals } from '../../../client/execute/guard/removal.ts';
 import type { Group } from '../../../client/execute/plan/group.ts';
 import { restartGroups } from '../../../src/model/options/restarts.ts';
-import { node, pod } from '../../kubernetes/objects.ts';
+import { controller, node, pod } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 const GROUP = {
@@ -29,7 +29,8 @@ test('a pod is evicted only while all its siblings are Ready', () => {
 });
 
 test('a move is done only when its successor is Ready', () => {
-  const successor = { annotations: { 'restow.dev/move': 'move' } };
+  const metadata = { uid: 'new', ...controller('apps/v1', 'StatefulSet', 'db', 'set') };
+  const successor = { annotations: { 'restow.dev/move': 'move' }, metadata };
   const isDone = (parts: object) =>
     nextSteps(GROUP, 'leave', observed(member('new', parts), member('db-1'))).isDone;
   expect([isDone(successor), isDone({ ...successor, ...UNREADY })]).toEqual([true, false]);

@@ -14,7 +14,7 @@ import { Journal } from '../../../client/execute/journal/journal.ts';
 import { removeNodes } from '../../../client/execute/nodes/remove-nodes.ts';
 import type { Group } from '../../../client/execute/plan/group.ts';
 import { Run } from '../../../client/execute/run.ts';
-import { node, pod } from '../../kubernetes/objects.ts';
+import { node, OWNED_COPY, pod } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 const labels = { 'karpenter.sh/nodepool': 'default' };
@@ -23,7 +23,11 @@ const EMPTY = {
   metadata: { name: 'empty', labels, annotations: {}, finalizers: ['karpenter.sh/termination'] },
 };
 const copy = (status = {}) =>
-  pod('new', 'b', { annotations: { 'restow.dev/move': 'move' }, metadata: { uid: 'new' }, status });
+  pod('new', 'b', {
+    annotations: { 'restow.dev/move': 'move' },
+    metadata: { uid: 'new', ...OWNED_COPY },
+    status,
+  });
 const GROUP = {
   way: 'adopt',
   namespace: 'shop',

@@ -8,7 +8,7 @@ import { Journal } from '../../../client/execute/journal/journal.ts';
 import { pendingPodsReason } from '../../../client/execute/nodes/retention.ts';
 import type { Group } from '../../../client/execute/plan/group.ts';
 import { awaitTermination } from '../../../client/execute/wait/termination.ts';
-import { node, pod } from '../../kubernetes/objects.ts';
+import { node, OWNED_COPY, pod } from '../../kubernetes/objects.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -28,7 +28,14 @@ const check =
   () =>
     assertReplacements(
       GROUP,
-      [original, pod('new', 'b', { annotations: { 'restow.dev/move': 'move' }, spec: { containers } })],
+      [
+        original,
+        pod('new', 'b', {
+          annotations: { 'restow.dev/move': 'move' },
+          metadata: OWNED_COPY,
+          spec: { containers },
+        }),
+      ],
       [target],
     );
 
@@ -99,7 +106,9 @@ test('the journal holds no Prometheus password', async () => {
 
 test('a rollout does not delete a copy that its ReplicaSet is about to adopt', () => {
   const stepsFor = (labels: Record<string, string>) => {
-    const pods = [pod('copy', 'b', { labels, annotations: { 'restow.dev/move': 'move' } })];
+    const pods = [
+      pod('copy', 'b', { labels, annotations: { 'restow.dev/move': 'move' }, metadata: OWNED_COPY }),
+    ];
     return nextSteps({ ...GROUP, way: 'adopt' }, 'leave', {
       pods,
       rollout: 'under-way',

@@ -4,7 +4,7 @@ import { copyName } from '../../../client/execute/act/create-copy.ts';
 import { readsLabel } from '../../../client/execute/decide/adopt/copy.ts';
 import { fatalReason, rejectionOf } from '../../../client/execute/observe/pods.ts';
 import type { Group, PodMove } from '../../../client/execute/plan/group.ts';
-import { pod } from '../../kubernetes/objects.ts';
+import { OWNED_COPY, pod } from '../../kubernetes/objects.ts';
 
 test.each([
   ['Failed', 'OutOfcpu'],
@@ -32,9 +32,12 @@ test('a copy is named like its siblings, and takes no name in use', () => {
   expect(name('web-1')).toMatch(/^web-1-[b-z2-9]{5}$/);
   expect(name('w'.repeat(100))).toHaveLength(63);
   expect(name('web-1', pod(name('web-1'), 'a'))).not.toBe(name('web-1'));
-  expect(name('web-1', pod(name('web-1'), 'a', { annotations: { 'restow.dev/move': 'move' } }))).toBe(
-    name('web-1'),
-  );
+  expect(
+    name(
+      'web-1',
+      pod(name('web-1'), 'a', { annotations: { 'restow.dev/move': 'move' }, metadata: OWNED_COPY }),
+    ),
+  ).toBe(name('web-1'));
 });
 
 test.each([

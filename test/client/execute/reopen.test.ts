@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Journal } from '../../../client/execute/journal/journal.ts';
 import { reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
 import { reopenNeededNodes } from '../../../client/execute/nodes/reopen.ts';
-import { claimed, controller, node, pod } from '../../kubernetes/objects.ts';
+import { claimed, controller, node, OWNED_COPY, pod } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 const LABEL = 'restow.dev/emptied';
@@ -55,6 +55,7 @@ test.each([
   const starved = pending('1');
   const metadata = {
     ...starved.metadata,
+    ...OWNED_COPY,
     annotations: { 'restow.dev/move': move },
     creationTimestamp: new Date(Date.now() - 1000 * ageS).toISOString(),
   };
