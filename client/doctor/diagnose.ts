@@ -5,7 +5,7 @@ import { clusterAutoscalers, deschedulers, karpenterNodes, nodesLeftToKarpenter 
 import { pinnedShare } from './pinned.ts';
 import { nodesWithoutPrice } from './prices.ts';
 import { fullQuotas } from './quotas.ts';
-import { remnants } from './remnants.ts';
+import { ownerlessCopies, remnants } from './remnants.ts';
 import { ownedReplicas } from './replicas-owners.ts';
 import { findingsOfServer, type Server } from './server.ts';
 import { lostRequests } from './unprotected.ts';
@@ -15,6 +15,7 @@ const OF_CLUSTER: readonly ((cluster: ClusterState) => Finding[])[] = [
   blockingBudgets,
   fullQuotas,
   ownedReplicas,
+  ownerlessCopies,
   lostRequests,
   deschedulers,
   karpenterNodes,

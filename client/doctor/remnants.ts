@@ -1,5 +1,6 @@
 import type { Collected } from '../cluster/collect.ts';
-import { hasExtraReplicas, remnantsOf, titlesOf } from '../execute/observe/remnants.ts';
+import { nameOf } from '../execute/observe/pods.ts';
+import { hasExtraReplicas, ownerlessLookalikes, remnantsOf, titlesOf } from '../execute/observe/remnants.ts';
 import type { Finding } from './finding.ts';
 import type { Server } from './server.ts';
 
@@ -20,6 +21,22 @@ export function remnants({ run, denied }: Pick<Server, 'run' | 'denied'>, collec
         ? 'An earlier run still manages spec.replicas, so a server-side apply such as `helm upgrade` may conflict'
         : 'A run that no longer exists left changes behind: Deployments have extra replicas, or nodes are cordoned',
       remedy: 'Run `kubectl restow abort` to undo the changes',
+    },
+  ];
+}
+
+/** Finds pods that may be copies from a backup. Nothing tells them from pods that a person has set aside. */
+export function ownerlessCopies({ collected }: { readonly collected: Collected }): Finding[] {
+  const objects = ownerlessLookalikes(collected).map((pod) => `Pod ${nameOf(pod)}`);
+  if (objects.length === 0) return [];
+  return [
+    {
+      severity: 'warning',
+      code: 'ownerless-copies',
+      objects,
+      reason:
+        'These pods may be copies from a run, such as restored ones. They have no owner, so rollouts do not replace them',
+      remedy: 'Check whether anyone needs them. Restow never deletes a pod without an owner',
     },
   ];
 }

@@ -18,6 +18,24 @@ export function isSettled({ metadata, spec, status }: Deployment | StatefulSet, 
   );
 }
 
+/** The reasons of the condition `Progressing` while a rollout has not completed. */
+const UNFINISHED = [
+  'NewReplicaSetCreated',
+  'FoundNewReplicaSet',
+  'ReplicaSetUpdated',
+  'ProgressDeadlineExceeded',
+];
+
+/** Whether a Deployment may be between two versions, for callers that do not know its earlier revision. */
+export function mayBeRollingOut({ metadata, status }: Deployment): boolean {
+  const { observedGeneration = 0, replicas = 0, updatedReplicas = 0, conditions = [] } = status ?? {};
+  return (
+    observedGeneration < (metadata?.generation ?? 0) ||
+    updatedReplicas < replicas ||
+    conditions.some(({ type, reason = '' }) => type === 'Progressing' && UNFINISHED.includes(reason))
+  );
+}
+
 /**
  * Whether a StatefulSet has a single revision. Otherwise an evicted pod could return as another version.
  * @returns false while its controller has not seen the last change
