@@ -3,6 +3,7 @@ import { Unvalidated } from '../../src/kubernetes/input/unvalidated.ts';
 import { matches, readSelector } from '../../src/kubernetes/scheduling/label-selector.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { collectServices } from '../cluster/add-ons.ts';
+import { throwUnless } from '../cluster/api-error.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { GivenPrices } from '../cluster/prices-file.ts';
@@ -35,9 +36,10 @@ export async function examine(
   const cluster = isPlanner
     ? read(await collect(kube), prices, 'the cluster', await collectServices(kube, () => {}))
     : undefined;
-  const isInstalled = cluster?.collected
+  const hasNamespace = cluster?.collected
     .all('Namespace')
     .some(({ metadata }) => metadata?.name === NAMESPACE);
+  const isInstalled = hasNamespace && (await mayHaveRoles(kube));
   const server: Server = {
     version: (await kube.get<{ gitVersion: string }>('/version')).gitVersion,
     denied,
@@ -54,6 +56,14 @@ export async function examine(
     deadWebhooks(server.webhooks ?? []).length === 0;
   const rejections = cluster && mayWrite ? await tryMoves(kube, cluster, server.isSweeperAlive) : undefined;
   return { server: { ...server, rejections }, cluster };
+}
+
+/** The namespace outlasts an uninstallation, but the roles do not. Only an administrator can tell. */
+async function mayHaveRoles(kube: Kube): Promise<boolean> {
+  const role = { group: 'rbac.authorization.k8s.io', resource: 'clusterroles', name: 'restow-planner' };
+  if (!(await isAllowed(kube, { ...role, verb: 'get' }))) return true;
+  const path = `/apis/${role.group}/v1/${role.resource}/${role.name}`;
+  return (await kube.get(path).catch(throwUnless(404))) !== undefined;
 }
 
 function mayDiagnose(denied: readonly Right[]): boolean {

@@ -60,7 +60,7 @@ export function notInstalled({ isInstalled }: Pick<Server, 'isInstalled'>): Find
       severity: 'error',
       code: 'not-installed',
       objects: [`Namespace ${NAMESPACE}`],
-      reason: 'The namespace does not exist, so a run cannot store its state. Planning still works',
+      reason: 'Restow is not installed: its namespace or its roles do not exist. Planning still works',
       remedy: 'Ask an administrator to run `kubectl restow install`',
     },
   ];

@@ -62,6 +62,7 @@ export async function testAutomatic(cluster: RealCluster): Promise<string[]> {
   const workloads = [{ name: 'web' }, { name: 'cart' }];
   // The chart brings its own roles and policy.
   await cluster.restow('uninstall', '--yes');
+  await cluster.kubectl(`delete namespace ${SYSTEM} --wait=false`);
   await Promise.all([pushRestow(cluster), deploy(cluster, workloads, 'node-2')]);
   await cluster.kubectl(`wait --for=delete namespace/${SYSTEM} --timeout=300s`);
   const values = [
