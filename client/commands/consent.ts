@@ -4,6 +4,8 @@ import type { Kube } from '../cluster/kube.ts';
 import { requireJournal, takeOverJournal } from '../execute/executing.ts';
 import type { Journal } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
+import type { Consent } from '../execute/nodes/remove-unused.ts';
+import { approvalOf } from '../execute/plan/approval.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
@@ -28,17 +30,24 @@ export function consented(
   terminal: Terminal,
 ): (kube: Kube, lease: Lease) => Promise<Journal> {
   return async (kube, lease) => {
-    const before = (await requireJournal(kube)).runSpec.terms ?? {};
+    const { runSpec } = await requireJournal(kube);
+    const before = runSpec.terms ?? {};
     const terms = termsOf(values, before);
     const commands = commandsOf(terms).filter(
       (each) => ![values.health, values.emptied, values.open].includes(each),
     );
-    const question = `The run in ${kube.title} has stored commands: ${commands.join('; ')}\nRun them on this machine?`;
+    const removal = removalCommand(terms);
+    const { drain, idle = [] } = approvalOf(runSpec);
+    const nodes = removal && commands.includes(removal) ? [...drain, ...idle] : [];
+    const question = [
+      `The run in ${kube.title} has stored commands: ${commands.join('; ')}`,
+      ...(nodes.length > 0 ? [`It removes these nodes: ${nodes.join(', ')}`] : []),
+      'Run them on this machine?',
+    ].join('\n');
     if (commands.length > 0 && !values.yes && !(await terminal.confirm(question)))
       throw new Failure(
         `the run's stored commands were not confirmed (${commands.join('; ')}); pass --yes to run them on this machine`,
       );
-    const removal = removalCommand(terms);
     const fault = removal && commandFault(removal);
     if (fault)
       throw new Failure(`the run's --emptied cannot start on this machine, so pass another; ${fault}`, 2);
@@ -53,18 +62,19 @@ export const CLEANUP_HELP = `  --emptied COMMAND    remove unused nodes that the
   -y, --yes            use the run's stored --emptied command without confirmation`;
 
 /** The command with which `rollback` and `abort` remove the nodes that a run opened. One from the journal needs consent. */
-export async function cleanupCommand(
-  { runSpec: { terms }, progress }: Journal,
+export function cleanupCommand(
+  { runSpec: { terms } }: Journal,
   values: TermsValues & { readonly yes?: boolean | undefined },
   terminal: Terminal,
   cluster = 'the cluster',
-): Promise<string | undefined> {
+): string | Consent | undefined {
   if (values.emptied !== undefined) return removalCommand(termsOf(values));
   const command = removalCommand(terms);
-  if (command === undefined || typeof terms?.open !== 'object' || progress.opened === undefined)
-    return undefined;
-  return values.yes ||
-    (await terminal.confirm(`Remove the run's new nodes from ${cluster} with: ${command}?`))
-    ? command
-    : undefined;
+  if (command === undefined || values.yes) return command;
+  return async (nodes) =>
+    (await terminal.confirm(
+      `Remove the run's new nodes ${nodes.join(', ')} from ${cluster} with: ${command}?`,
+    ))
+      ? command
+      : undefined;
 }

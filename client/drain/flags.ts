@@ -9,7 +9,7 @@ import { secondsOf } from '../terminal/seconds.ts';
 
 export const DRAIN_FLAGS = {
   'evict-rest': switchFlag('evict the pods that cannot move, within their disruption budgets'),
-  force: switchFlag('also evict pods without a controller; implies --evict-rest'),
+  force: switchFlag('also evict pods that would not come back; implies --evict-rest'),
   'delete-emptydir-data': switchFlag('with --evict-rest, also evict pods that have an emptyDir'),
   selector: {
     ...valueFlag('SELECTOR', "drain the nodes that match, such as 'pool=blue,zone in (a,b),!gpu'"),

@@ -83,7 +83,7 @@ async function hasJoined(
   const { kube, journal, say } = context;
   const since = faultySince.get(planned);
   faultySince.delete(planned);
-  const node = await findOpened(context, planned);
+  const { node, isGuess } = await findOpened(context, planned);
   if (node === undefined) return false;
   await shield(kube, journal.progress.run, [node]);
   if (!hasStarted(node)) return false;
@@ -94,8 +94,12 @@ async function hasJoined(
     faultySince.set(planned, since ?? performance.now());
     return false;
   }
-  await journal.write({ opened: { ...journal.progress.opened, [planned.name]: node.metadata?.name ?? '' } });
-  say(`${planned.name} is Ready as ${node.metadata?.name}`);
+  const [{ opened, guessed = [] }, name = ''] = [journal.progress, node.metadata?.name];
+  await journal.write({
+    opened: { ...opened, [planned.name]: name },
+    ...(isGuess && { guessed: [...guessed, name] }),
+  });
+  say(`${planned.name} is Ready as ${name}`);
   return true;
 }
 
@@ -176,19 +180,21 @@ function findClaim(
 }
 
 /**
- * Finds the real node for a planned one. With an `--open` command, that is the node whose name the command
- * printed, or that has the planned name, or else a new node of the right type and zone.
+ * Finds the real node for a planned one. With an `--open` command, that is the node whose name the command printed,
+ * or that has the planned name. Otherwise it guesses a new node of the right type and zone, which is good enough for
+ * pods, but may be someone else's.
  */
 export async function findOpened(
   context: Pick<RunContext, 'kube' | 'journal'>,
   planned: PlannedNode,
-): Promise<Node | undefined> {
+): Promise<{ node: Node | undefined; isGuess: boolean }> {
   const { kube, journal } = context;
-  const { opened = {}, requestedAt = 0, openClaims = '' } = journal.progress;
-  if (opened[planned.name]) return getNode(kube, opened[planned.name]);
+  const { opened = {}, guessed = [], requestedAt = 0, openClaims = '' } = journal.progress;
+  const recorded = opened[planned.name];
+  if (recorded) return { node: await getNode(kube, recorded), isGuess: guessed.includes(recorded) };
   if (journal.runSpec.terms?.open === 'karpenter') {
     const name = (await findClaim(context, planned.name))?.status?.nodeName;
-    return name === undefined ? undefined : getNode(kube, name);
+    return { node: name === undefined ? undefined : await getNode(kube, name), isGuess: false };
   }
   const unclaimed = (await listAll(kube, 'Node')).filter(
     ({ metadata }) => !Object.values(opened).includes(metadata?.name ?? ''),
@@ -196,12 +202,18 @@ export async function findOpened(
   const fresh = unclaimed.filter(
     ({ metadata }) => Date.parse(metadata?.creationTimestamp ?? '') + 3000 > requestedAt,
   );
-  const labels = requiredLabels(planned);
-  return (
+  const named =
     nodeNamed(fresh, CommandLog.find(openClaims)?.lastLine(planned.name) ?? '') ??
-    nodeNamed(unclaimed, planned.name) ??
-    fresh.find(({ metadata }) =>
-      [INSTANCE_TYPE, ZONE].every((key) => !(key in labels) || metadata?.labels?.[key] === labels[key]),
-    )
-  );
+    nodeNamed(unclaimed, planned.name);
+  const labels = requiredLabels(planned);
+  const isAlike = ({ metadata }: Node): boolean =>
+    [INSTANCE_TYPE, ZONE].every((key) => !(key in labels) || metadata?.labels?.[key] === labels[key]);
+  return { node: named ?? fresh.find(isAlike), isGuess: named === undefined };
+}
+
+/** A guessed node counts as the run's own once a batch moves pods there. */
+export async function claimTargets({ journal }: RunContext, targets: readonly string[]): Promise<void> {
+  const { guessed = [] } = journal.progress;
+  const rest = guessed.filter((name) => !targets.includes(name));
+  if (rest.length < guessed.length) await journal.write({ guessed: rest });
 }
