@@ -52,6 +52,8 @@ export class Driver {
   refuse: Proxy['refuse'] = () => undefined;
   /** Replaces headers of the client's requests. */
   headers: Proxy['headers'] = {};
+  /** Node's arguments that start another client than today's. */
+  program: readonly string[] | undefined;
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
@@ -77,7 +79,8 @@ export class Driver {
     const proxy = new Proxy(this.cluster.accessOf('restricted'));
     proxy.refuse = (method, url) => this.refuse(method, url);
     proxy.headers = this.headers;
-    const client = startClient(this.cluster.kubeconfigOf('restricted', await proxy.start()), args);
+    const kubeconfig = this.cluster.kubeconfigOf('restricted', await proxy.start());
+    const client = startClient(kubeconfig, args, undefined, this.program);
     const kill = () => {
       proxy.refuse = () => 0;
       client.process.kill('SIGKILL');

@@ -54,10 +54,10 @@ export const EVICTIONS: readonly Story[] = [
     name: 'a move that cannot finish becomes an eviction, and leaves no copy',
     ...THREE,
     async play(site) {
-      await site.start('broken', 'a', { isBroken: true });
+      await site.start('broken', 'ad', { isBroken: true });
       site.watch = () => assert.ok(site.podsOf('a').some(isUp));
       assert.deepEqual([await site.run(drain, ...EVICT), site.appsOn('a')], [0, []]);
-      assert.deepEqual([site.count(/^Evicted shop.broken/), site.podsOf('broken').length], [1, 1]);
+      assert.deepEqual([site.count(/^Evicted shop.broken/), site.podsOf('broken').length], [1, 2]);
     },
   },
   {
@@ -75,7 +75,7 @@ export const EVICTIONS: readonly Story[] = [
     name: 'a failed move does not evict a pod with an emptyDir',
     ...THREE,
     async play(site) {
-      await site.start('broken', 'a', { isBroken: true, hasScratch: true });
+      await site.start('broken', 'ad', { isBroken: true, hasScratch: true });
       assert.deepEqual([await site.run(drain, ...EVICT), site.appsOn('a')], [1, ['broken']]);
     },
   },

@@ -2,6 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import type { ConfigMap } from 'kubernetes-types/core/v1';
 import { pause } from '../../../client/commands/pause.ts';
+import { perform } from '../acts/person.ts';
 import { isUp, nameOf } from '../cluster.ts';
 import type { Site } from '../marks/site.ts';
 import type { LivePod } from '../ordinary/cluster.ts';
@@ -59,7 +60,7 @@ export class Disturbances {
       if (event.at !== moment) continue;
       this.#waiting.delete(event);
       // The model's controllers must finish their pass first.
-      if (event.afterS || /^(pod|restart|split|last)/.test(moment))
+      if (moment !== 'rest' && (event.afterS || /^(pod|restart|split|last)/.test(moment)))
         this.after(event.afterS ?? 0, () => this.#strike(event));
       else if (!this.#isOver) this.#strike(event);
     }
@@ -137,6 +138,10 @@ export class Disturbances {
         break;
       case 'outage':
         this.#failNodes(event);
+        break;
+      case 'act':
+        this.#history.note('act', { act: event.act });
+        perform(site, event.act, event.choice, () => this.#server.cloud.addStranger());
         break;
       case 'slow':
         site.cluster.startMsOf = () => 1000 * event.startS;

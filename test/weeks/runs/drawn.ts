@@ -1,4 +1,5 @@
 /** The description of a run that `play.ts` can play. */
+import type { OPEN } from '../acts/cloud.ts';
 import type { Apps, Nodes } from '../rules/scene.ts';
 
 export const CHANGES = [
@@ -22,6 +23,16 @@ export const FAILURES = [
   'rejected',
 ] as const;
 
+export const ACTS = [
+  'orphan',
+  'debug-copy',
+  'unlabel',
+  'delete-claim',
+  'add-node',
+  'uncordon',
+  'store-data',
+] as const;
+export type Act = (typeof ACTS)[number];
 export type Change = (typeof CHANGES)[number];
 export type StartFailure = (typeof FAILURES)[number];
 export type Blip = 'webhook' | 'api' | 'lost-answer';
@@ -36,6 +47,7 @@ export type Moment =
   | 'eviction'
   | 'batch'
   | 'last slot'
+  | 'rest'
   | `${'pod' | 'eviction' | 'restart' | 'write'} ${number}`;
 
 export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
@@ -72,6 +84,7 @@ export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
   | { readonly do: 'break'; readonly node: string }
   /** Leaves one target too little room for the last of the slot's pods. */
   | { readonly do: 'squeeze' }
+  | { readonly do: 'act'; readonly act: Act; readonly choice: number }
 );
 
 interface Settings {
@@ -132,6 +145,9 @@ export interface Drawn extends Layout {
   readonly limited?: readonly number[];
   /** Whether Karpenter owns the nodes, so that a run can delete them. */
   readonly removes?: boolean;
+  readonly removesByCommand?: boolean;
+  /** How the run adds nodes, if its plan may have new ones. */
+  readonly opens?: 'karpenter' | keyof typeof OPEN | undefined;
   /** A sweeper on standby cleans up, but holds no lease. With `gates`, the cluster also has Restow's admission policy. */
   readonly sweeper?: 'standby' | 'elected' | 'gates' | undefined;
   /** Minutes until the maintenance window closes. */

@@ -11,7 +11,7 @@ export const EXCEPTIONS = {
   evictionRound: [RUNS, 'The evictions that it sends together count as one slot'],
   waivesLimits: [MAINTENANCE, 'it waives these limits if they block the move'],
   failedSuccessor: [RUNS, 'if its replacement fails'],
-  mustEmpty: [RUNS, 'to leave a node that you drain or evacuate'],
+  mustEmpty: [RUNS, 'it must leave a node that you drain or evacuate'],
   unseenWork: [RUNS, 'That needs the permission to list Events'],
   longWork: [RUNS, 'It gets up to an hour'],
   budgetBlocks: [RUNS, 'no disruption budget refuses its eviction'],
@@ -42,6 +42,9 @@ export const EXCEPTIONS = {
   pausesOnLimit: [RUNS, 'If it cannot finish, it pauses'],
   pausesOnFailure: [RUNS, 'or if a pod is down or a limit would stay broken'],
   repaired: ['guides/apply.md', 'The run may therefore free fewer nodes than planned'],
+  force: [MAINTENANCE, 'Is evicted only with `--force`'],
+  usedAsOwn: [RUNS, 'counts as its own once it has moved pods there'],
+  stuckRollout: [RUNS, 'the extra replica stays'],
   partialRollback: [RUNS, 'If only some pods can return'],
 } as const;
 

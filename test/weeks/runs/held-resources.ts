@@ -77,10 +77,23 @@ export const HELD_RESOURCES: readonly Story[] = [
     { ...WITH_VOLUME, bare: ['b', 100, PINNED] },
     async ({ scene }) => {
       attach(scene.site, scene.site.podsOf('db')[0], 6);
+      // The volume outlasts the timeout, so the node is not safe to shut down yet.
       assert.deepEqual(
         [await scene.run(drain, 'a', 'b', '--force', ...EVICTING), scene.site.inUse],
-        [0, 'xy'],
+        [1, 'xy'],
       );
+      assert.equal(await scene.run(drain, 'a', 'b', '--force', ...EVICTING), 0);
+      assert.deepEqual(scene.site.store.all('volumeattachments'), []);
+    },
+  ),
+  migration(
+    'a drain waits for the volume of a pod that it has evicted',
+    WITH_VOLUME,
+    async ({ scene: { site } }) => {
+      attach(site, site.podsOf('db')[0], 4);
+      const client = new Client(site, drain, 'a', '--yes', '--evict-rest');
+      assert.deepEqual([await client.wait(230), site.count(/^Evicted shop.db-0/)], [false, 1]);
+      assert.equal(await client.end(), 0);
     },
   ),
   ...['apply', 'drain'].map((by) =>

@@ -6,7 +6,7 @@ import type { Drawn } from './drawn.ts';
 import type { History } from './history.ts';
 import { PACE } from './pace.ts';
 import { playRun } from './play.ts';
-import { isGivenUp, PROMISES } from './promises.ts';
+import { isGivenUp, PROMISES, SAFETY } from './promises.ts';
 import { RULES } from './rules.ts';
 
 /** The same run without its blips, signals and gates. Undefined if it had none, or also had lasting trouble. */
@@ -29,11 +29,12 @@ export async function judgeRun(
 ): Promise<string> {
   log(JSON.stringify(drawn));
   const history = await playRun(drawn, log);
-  const calm = twinOf(drawn, history);
+  const hasActs = drawn.events.some((event) => event.do === 'act');
+  const calm = hasActs ? undefined : twinOf(drawn, history);
   const twin = calm && (await playRun(calm, () => undefined));
   const [broken, excepted] = [new Set<string>(), new Set<string>()];
   for (const [name, promise] of history.has('command')
-    ? Object.entries({ ...PROMISES, ...RULES, ...PACE, ...APPROVAL })
+    ? Object.entries(hasActs ? SAFETY : { ...PROMISES, ...RULES, ...PACE, ...APPROVAL })
     : [])
     for (const [how, unless = {}] of promise(history, drawn, twin)) {
       const [exception] = Object.entries(unless).find(([, applies]) => applies) ?? [];

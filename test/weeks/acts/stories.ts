@@ -1,0 +1,267 @@
+/** Fixed cases in which a mark, a name or an old reading suggests that something may be destroyed. */
+import assert from 'node:assert/strict';
+import { ApiError } from '../../../client/cluster/api-error.ts';
+import { abort } from '../../../client/commands/abort.ts';
+import { apply } from '../../../client/commands/apply.ts';
+import { commit } from '../../../client/commands/commit.ts';
+import { drain } from '../../../client/commands/drain.ts';
+import { rollback } from '../../../client/commands/rollback.ts';
+import { isUp, MINUTE } from '../cluster.ts';
+import type { Story } from '../marks/site.ts';
+import { app } from '../ordinary/apps.ts';
+import { NODE_POOL } from '../ordinary/objects.ts';
+import { type Apps, type Nodes, PINNED, type Scene, story } from '../rules/scene.ts';
+import { ApiServer } from '../runs/api-server.ts';
+import { Client } from '../runs/client.ts';
+import { STORE } from '../runs/draw.ts';
+import { History } from '../runs/history.ts';
+import { failedStatus } from '../runs/kubelets.ts';
+import { isReplacement } from '../runs/state.ts';
+import { Cloud, LISTED, OPEN, REMOVE } from './cloud.ts';
+import { copyForDebugging, deleteClaim, orphan, storeData, takeBack } from './person.ts';
+
+const NODES: Nodes = { a: [5], x: [1], y: [1] };
+const LOG: Apps = { log: ['xy', 100, PINNED] };
+const WEB: Apps = { web: ['a'], ...LOG };
+const DATABASE: Apps = { db: ['a', 1000, { ...STORE, hasClaim: 'regional' }], ...LOG };
+const EVICT = ['a', '--yes', '--evict-rest'];
+
+/** The plan replaces a with the new node n. */
+function growing(name: string, play: (scene: Scene, cloud: Cloud) => Promise<void>): Story {
+  const laidOut = story(
+    name,
+    { a: [5, 0, LISTED], b: [1, 0, LISTED] },
+    { web: ['a', 500], full: ['b', 7900, PINNED] },
+    async (scene) => {
+      scene.site.store.put(NODE_POOL);
+      await scene.plan('--catalog');
+      await play(scene, new Cloud(scene.site));
+    },
+  );
+  return { ...laidOut, hasKarpenter: true };
+}
+
+const NEEDS: Record<string, (scene: Scene, node: string) => unknown> = {
+  'a local volume': ({ site }, node) => storeData(site, node),
+  'a storage daemon': ({ site }) => site.cluster.addDaemon(app('portworx', 0, 10, 16, { kind: 'DaemonSet' })),
+  'the control plane': ({ site }, node) =>
+    site.edit(node, { metadata: { labels: { 'node-role.kubernetes.io/control-plane': '' } } }),
+};
+
+const NEW_NODES: readonly Story[] = [
+  ...['karpenter', OPEN.named].flatMap((open) =>
+    Object.entries({ nothing: () => undefined, ...NEEDS }).map(([what, add]) =>
+      growing(
+        `a rollback ${what === 'nothing' ? 'removes' : 'keeps'} a node from ${open} with ${what}`,
+        async (scene, cloud) => {
+          await scene.apply('--open', open, '--emptied', REMOVE, '--commit');
+          add(scene, 'n');
+          await scene.site.wait(3);
+          assert.equal(await scene.run(rollback, '--yes'), 0);
+          assert.deepEqual([scene.at('web'), cloud.destroyed], ['a', what === 'nothing' ? ['n'] : []]);
+          if (what !== 'nothing')
+            assert.deepEqual([scene.site.cordoned, scene.site.count(/^n stays/)], ['', 1]);
+        },
+      ),
+    ),
+  ),
+  growing("abort leaves somebody else's node of the requested type", async (scene, cloud) => {
+    assert.equal(await scene.apply('--open', OPEN.failing, '--emptied', REMOVE), 1);
+    await scene.site.wait(60);
+    cloud.addStranger();
+    await scene.site.wait(5);
+    assert.deepEqual([await scene.run(abort, '--yes'), cloud.destroyed, scene.site.cordoned], [0, [], '']);
+    scene.assertSaid(/may be someone else's, stay: n/);
+  }),
+  growing(
+    'a node that was recognized by its type, and then used, is removed after a prompt that names it',
+    async (scene, cloud) => {
+      const { site } = scene;
+      await scene.apply('--open', OPEN.silent, '--emptied', REMOVE, '--commit');
+      const questions: string[] = [];
+      site.confirm = async (question) => questions.push(question) > 0;
+      assert.deepEqual([await scene.run(rollback), cloud.destroyed], [0, ['n']]);
+      assert.match(questions.join(), /^Remove the run's new nodes n from/);
+    },
+  ),
+  growing('a node that was recognized by its type, and never used, stays', async (scene, cloud) => {
+    const client = new Client(
+      scene.site,
+      apply,
+      scene.file,
+      '--yes',
+      '--open',
+      OPEN.silent,
+      '--emptied',
+      REMOVE,
+    );
+    await scene.site.until(/^Provisioning/);
+    // Without its workload, the plan has no use for the node.
+    scene.site.cluster.uninstall(scene.site.cluster.apps.get('web') ?? assert.fail());
+    assert.deepEqual([await client.end(), cloud.destroyed.includes('n')], [1, false]);
+  }),
+  growing('data that arrives during the prompt keeps the node', async (scene, cloud) => {
+    await scene.apply('--open', OPEN.named, '--emptied', REMOVE, '--commit');
+    scene.site.confirm = async () => !storeData(scene.site, 'n');
+    assert.deepEqual([await scene.run(rollback), cloud.destroyed, scene.site.cordoned], [0, [], '']);
+  }),
+  ...[true, false].map((mayList) =>
+    growing(
+      `a sweeper that may ${mayList ? '' : 'not '}list volumes ${mayList ? 'removes' : 'leaves'} an unused node`,
+      async (scene, cloud) => {
+        const { site } = scene;
+        const client = new Client(site, apply, scene.file, '--yes', '--open', 'karpenter');
+        await site.until(/is Ready as n/);
+        await client.kill();
+        site.store.intercept = (_, path) => {
+          if (!mayList && path.includes('/persistentvolumes'))
+            throw new ApiError(403, 'Forbidden', 'forbidden');
+        };
+        await site.until(/^Cleaned up the abandoned run/);
+        assert.deepEqual([cloud.destroyed, site.cordoned], [mayList ? ['n'] : [], '']);
+        site.store.intercept = () => undefined;
+        assert.deepEqual([await scene.run(abort), cloud.destroyed], [0, ['n']]);
+      },
+    ),
+  ),
+];
+
+const DURING_WAIT: Record<string, (scene: Scene, node: string) => unknown> = {
+  ...NEEDS,
+  'a workload': ({ site }, node) => takeBack(site, node),
+  'an uncordon': ({ site }, node) => site.cordon(node, false),
+};
+
+const EMPTIED_NODES: readonly Story[] = Object.entries({ nothing: () => undefined, ...DURING_WAIT }).map(
+  ([what, add]) =>
+    story(
+      `a removal command waits for a stopping pod, while its node gets ${what}`,
+      NODES,
+      WEB,
+      async (scene) => {
+        const { site } = scene;
+        const cloud = new Cloud(site);
+        await scene.plan();
+        await scene.apply('--emptied', REMOVE, '--commit');
+        await scene.start('worker', 'a', 100, { stop: { needsS: 600, graceS: 900 } });
+        Object.assign(site.cluster.apps.get('worker') ?? {}, { replicas: 0 });
+        await site.wait(0.5);
+        const client = new Client(site, commit, '--yes');
+        assert.equal(await client.wait(180), false);
+        add(scene, 'a');
+        assert.deepEqual([await client.end(), cloud.destroyed], what === 'nothing' ? [0, ['a']] : [1, []]);
+      },
+    ),
+);
+
+function failStarts({ site }: Scene, name: string, reason: string): void {
+  const status = failedStatus('ImagePullBackOff');
+  const containerStatuses = status.containerStatuses?.map((each) => ({
+    ...each,
+    state: { waiting: { reason } },
+  }));
+  site.cluster.failureOf = ({ app }) => (app.name === name ? { ...status, containerStatuses } : undefined);
+}
+
+const PODS: readonly Story[] = [
+  story('a drain leaves a database that is orphaned while it starts', NODES, DATABASE, async (scene) => {
+    const { site } = scene;
+    const client = new Client(site, drain, 'a', '--yes', '--allow-recreate');
+    await site.until(() => site.podsOf('db').some(isReplacement));
+    orphan(site, 'db');
+    await client.end();
+    await site.wait(3);
+    assert.equal(site.podsOf('db').filter(isUp).length, 1);
+    assert.deepEqual([await scene.run(abort, '--yes'), site.podsOf('db').length], [1, 1]);
+  }),
+  story("an undo leaves a person's debug copy", NODES, WEB, async (scene) => {
+    const { site } = scene;
+    failStarts(scene, 'web', 'ImagePullBackOff');
+    const client = new Client(site, drain, 'a', '--yes');
+    await site.until(() => site.podsOf('web').some((pod) => isReplacement(pod) && pod.spec?.nodeName));
+    copyForDebugging(site, site.podsOf('web').find(isReplacement) ?? {});
+    assert.deepEqual([await client.end(), scene.at('web'), site.podsOf('debug').length], [1, 'a', 1]);
+  }),
+  story(
+    'a drain that is forced leaves a pod whose claim is being deleted',
+    NODES,
+    DATABASE,
+    async (scene) => {
+      deleteClaim(scene.site, scene.site.podsOf('db')[0]);
+      assert.deepEqual(
+        [await scene.run(drain, ...EVICT, '--force', '--allow-recreate'), scene.at('db')],
+        [1, 'a'],
+      );
+      scene.assertSaid(/db-0: Its claim or volume is being deleted/);
+    },
+  ),
+  ...[['--allow-recreate'], []].map((flags) =>
+    story(
+      `a drain leaves a pod whose claim is deleted before its ${flags.length ? 'restart' : 'eviction'}`,
+      NODES,
+      { ...DATABASE, ...WEB },
+      async (scene) => {
+        const { site } = scene;
+        const client = new Client(site, drain, ...EVICT, ...flags);
+        await site.until(() => site.podsOf('web').some(isReplacement));
+        deleteClaim(site, site.podsOf('db')[0]);
+        assert.deepEqual([await client.end(), site.appsOn('a')], [1, ['db']]);
+      },
+    ),
+  ),
+  ...(
+    [
+      ['ImagePullBackOff', 'a', [], 1],
+      ['CreateContainerConfigError', 'aa', [], 1],
+      // The time for moves ends before the kubelet has had its retries.
+      ['ErrImagePull', 'a', ['--timeout=100s'], 1],
+      ['ImagePullBackOff', 'a', ['--force'], 0],
+      ['ImagePullBackOff', 'ax', [], 0],
+      ['CreateContainerError', 'a', [], 0],
+    ] as const
+  ).map(([reason, hosts, flags, code]) =>
+    story(
+      `a drain ${code ? 'keeps' : 'evicts'} pods on ${hosts} after ${reason} ${flags}`,
+      NODES,
+      { ...LOG, web: [hosts], api: ['a'] },
+      async (scene) => {
+        failStarts(scene, 'web', reason);
+        assert.equal(await scene.run(drain, ...EVICT, ...flags), code);
+        assert.deepEqual(scene.site.appsOn('a'), code ? Array.from(hosts, () => 'web') : []);
+        assert.equal(scene.site.count(/stays: .*lacks its image.*--force/), code * hosts.length);
+      },
+    ),
+  ),
+];
+
+const ROLLOUTS: readonly Story[] = (['ImagePullBackOff', 'ContainerCreating', undefined] as const).map(
+  (failure) =>
+    story(
+      `abort ends a run during a rollout with ${failure ?? 'no failure'}`,
+      NODES,
+      { ...LOG, web: ['axy'] },
+      async (scene) => {
+        const { site } = scene;
+        const web = site.cluster.apps.get('web') ?? assert.fail();
+        new ApiServer(scene, { sweeper: 'gates' }, new History());
+        site.sweeper = 'elected';
+        await site.wait(0.5);
+        const client = new Client(site, drain, 'a', '--yes');
+        await site.until(() => site.podsOf('web').some(isReplacement));
+        await client.kill();
+        site.cluster.failureOf = () => failure && failedStatus(failure);
+        web.revision++;
+        site.cluster.reconcile();
+        const startedAt = Date.now();
+        assert.deepEqual([await scene.run(abort, '--take-over'), site.hasRun], [0, false]);
+        assert.deepEqual(
+          [web.replicas, site.count(/web keeps its 4 replicas.*--replicas=3/)],
+          failure ? [4, 1] : [3, 0],
+        );
+        assert.ok(site.podsOf('web').filter(isUp).length >= 3);
+        if (failure === 'ImagePullBackOff') assert.ok(Date.now() - startedAt < 2 * MINUTE);
+      },
+    ),
+);
+
+export const DESTRUCTION: readonly Story[] = [...NEW_NODES, ...EMPTIED_NODES, ...PODS, ...ROLLOUTS];
