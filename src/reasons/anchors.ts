@@ -67,7 +67,7 @@ export function anchorsOf(snapshot: Snapshot, { reserve: _, ...given }: Resolved
   return [...anchors.values()].sort((a, b) => b.tied.length - a.tied.length);
 }
 
-/** By workload: the node with the cheapest cores that it could use, if latency limits leave it only clearly dearer ones. */
+/** By workload: the node with the cheapest cores that it could use, if latency limits leave it only clearly more expensive ones. */
 function deniedNodes(problem: Problem, nodes: readonly Node[], reach: Int32Array): Map<number, number> {
   const perCore = nodes.map(
     ({ pricePerHour, allocatable }) =>

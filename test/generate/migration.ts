@@ -1,4 +1,4 @@
-/** Applications that limits of 5 ms tie together run in a dear region, and cheaper regions have nodes for rent. */
+/** Applications that limits of 5 ms tie together run in an expensive region, and cheaper regions have nodes for rent. */
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import {
   Draws,

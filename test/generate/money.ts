@@ -20,7 +20,7 @@ const FORMS: readonly [string, (dollars: number) => number][] = [
 const USUAL = { 'm5.large': 0.096, 'm5.2xlarge': 0.384, 'c5.4xlarge': 0.68, 'r5.8xlarge': 2.016 };
 const EXTREME = { 'p5.48xlarge': 98.32, 't4g.nano': 0.0042 };
 
-/** New prices, and one to five commitments. A third of the snapshots have a very dear and a very cheap node. */
+/** New prices, and one to five commitments. A third of the snapshots have a very expensive and a very cheap node. */
 export function withRealMoney(snapshot: Snapshot, seed: number): Snapshot {
   const draw = random(seed + 41_000_003);
   const [currency, convert] = draw.pick(FORMS);

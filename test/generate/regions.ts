@@ -61,7 +61,7 @@ export function regions(size: number, seed: number): Snapshot {
 }
 
 /**
- * `api` leaves the dear node `c-old`. It fits beside its database in Frankfurt, and at the same price 90 ms away.
+ * `api` leaves the expensive node `c-old`. It fits beside its database in Frankfurt, and at the same price 90 ms away.
  * @param near changes the database's node
  */
 export function besideDatabase(

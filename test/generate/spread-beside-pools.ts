@@ -1,6 +1,6 @@
 import { type Request, service, ZONE } from './zoned-regions.ts';
 
-/** Two spread replicas on dear nodes. Their zones offer cheap ones, and a third zone offers only dear ones. */
+/** Two spread replicas on expensive nodes. Their zones offer cheap ones, and a third zone offers only expensive ones. */
 export function spreadBesidePools(): Request {
   const inZone = (zone: string, pricePerHour: number) => ({
     pricePerHour,

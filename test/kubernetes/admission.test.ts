@@ -22,7 +22,7 @@ const main = (more: Json = {}, requests: Json = { cpu: '1' }) => ({
   containers: [{ name: 'main', resources: { requests }, ...more }],
 });
 
-/** `api` runs on the dear node, and the other node has 2 CPUs free. The objects are pruned as those of a file are. */
+/** `api` runs on the expensive node, and the other node has 2 CPUs free. The objects are pruned as those of a file are. */
 function cluster(
   parts: PodParts & { template?: Json },
   others: Json[] = [],

@@ -27,7 +27,7 @@ const claim = (status: string, more: Json = {}) => ({
   ...more,
 });
 
-/** Left alone, the plan empties the dear node n1 onto n2. */
+/** Left alone, the plan empties the expensive node n1 onto n2. */
 async function outcome(others: Json[], second = poolNode('n2')) {
   const dump = list(poolNode('n1'), second, deployment('api', ['n1']), deployment('web', ['n2']), others);
   const { removed, codes } = await advised(dump);

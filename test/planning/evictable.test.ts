@@ -16,7 +16,7 @@ const consent = budget('db', { selector: { matchLabels: { app: 'db' } }, minAvai
 const scratch = { name: 'tmp', emptyDir: {} };
 const OPERATOR = controller('postgresql.cnpg.io/v1', 'Cluster', 'db');
 
-/** Two members on the dear node, and one on the cheap one. */
+/** Two members on the expensive node, and one on the cheap one. */
 function database({
   owner = controller('apps/v1', 'StatefulSet', 'db'),
   hasClaim = true,

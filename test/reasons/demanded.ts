@@ -28,7 +28,7 @@ export function claimsOf({ nodes, workloads }: Explanation): Claim[] {
   );
 }
 
-/** Dearer than any deployment of the tests. */
+/** More expensive than any deployment of the tests. */
 const SURCHARGE = 100_000;
 
 /** The request with some reasons lifted. Lifting `saving` makes keeping the node cost more than everything else. */

@@ -190,7 +190,7 @@ test.each([
   expect(await claim(plan)).toMatch(outcome);
 });
 
-test('an evacuation outlasts dearer targets that are in use, and the one that it overtakes names it', async () => {
+test('an evacuation outlasts more expensive targets that are in use, and the one that it overtakes names it', async () => {
   const [first, second] = [
     await propose({ options: evacuate('a') }),
     await propose({ options: evacuate('b') }),

@@ -1,4 +1,4 @@
-/** Finds the dear nodes of a pool, which must not set the price of a move for its cheap ones. */
+/** Finds the expensive nodes of a pool, which must not set the price of a move for its cheap ones. */
 import { canonicalSelection } from '../canonical/selection.ts';
 import { minBigint, money } from '../decimal.ts';
 import { resourceUnits } from '../quantity.ts';
@@ -7,9 +7,9 @@ import { taintsByChoice } from '../scheduling/node-selection.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 import { devicesOf, mayShrink } from './separate-pools.ts';
 
-/** Nodes that run less than one in so many of a pool's replicas do not make the others dear. */
+/** Nodes that run less than one in so many of a pool's replicas do not make the others expensive. */
 const FEW_REPLICAS = 10;
-/** A node is dear beside others of its purpose if it costs more than this multiple of their mean price. */
+/** A node is expensive beside others of its purpose if it costs more than this multiple of their mean price. */
 const DEAR_FACTOR = 5n;
 
 interface Host {

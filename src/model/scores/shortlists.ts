@@ -60,7 +60,7 @@ export function shortlistsOf(
   const lists = best.map(({ subject, found }) =>
     [indexed.findNode(subject.to) as number, ...found].map(places.of(subject).placeOn),
   );
-  // A score that is not the top one depends on the dearest feasible node.
+  // A score that is not the top one depends on the most expensive feasible node.
   const dearest = subjects.map((subject, i) =>
     probeOf(subject, (fits) => {
       const last = lists[i].at(-1) as Place;

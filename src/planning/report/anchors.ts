@@ -1,4 +1,4 @@
-/** What a report says about the workloads that keep an application in a dear location. */
+/** What a report says about the workloads that keep an application in an expensive location. */
 import { goalOf } from '../../model/options/goals.ts';
 import { resolveOptions } from '../../model/options.ts';
 import { counted } from '../../model/values/counted.ts';

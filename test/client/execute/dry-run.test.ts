@@ -24,7 +24,7 @@ function identified(object: Stored): Stored {
   return { ...object, ...spec, metadata: { ...object.metadata, uid: `${name}`, ownerReferences: owners } };
 }
 
-/** `web` and `api` leave the dear nodes `a` and `b`, while the writes that match fail. */
+/** `web` and `api` leave the expensive nodes `a` and `b`, while the writes that match fail. */
 async function checked(failing: RegExp, error = DENIED, options = {}) {
   const nodes = Object.entries({ a: '5', b: '5', c: '1' }).map(([name, price]) =>
     node(name, {}, { annotations: { 'restow.dev/price-per-hour': price } }),

@@ -106,7 +106,7 @@ async function followGuide(cluster: Cluster, url: string, key: string): Promise<
   );
   assert.partialDeepStrictEqual(await listed('savings'), [{ perHour: String(saved) }]);
 
-  // Without the agent and its limits, the dearest node goes too.
+  // Without the agent and its limits, the most expensive node goes too.
   await program.stop();
   await shell(`api $D/agent-limits -X PUT --json '{}'; kubectl uncordon c d`);
   await shell(block('restow snapshot'));

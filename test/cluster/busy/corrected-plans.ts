@@ -26,7 +26,7 @@ interface Corrected extends Pick<Scenario, 'customize'> {
   readonly isRefused?: boolean;
 }
 
-/** Each node is dearer than the one before it, and its name starts with its zone. */
+/** Each node is more expensive than the one before it, and its name starts with its zone. */
 function scene(nodes: string, workloads: Record<string, [node: string, cpu: string]>): Snapshot {
   return {
     nodes: nodes.split(' ').map((name, i) => ({

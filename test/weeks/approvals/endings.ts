@@ -70,7 +70,7 @@ const EVACUATIONS: Story[] = [
 ];
 
 const PASSING: Record<string, Change> = {
-  'a dearer node to empty': (team) => setPrice(team, 'a', 5.0001),
+  'a more expensive node to empty': (team) => setPrice(team, 'a', 5.0001),
   'a cheaper target': (team) => setPrice(team, 'b', 0.9999),
   async 'a debug pod'(team) {
     await team.start('debug', 'a', 10, PINNED);

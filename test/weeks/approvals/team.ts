@@ -23,7 +23,7 @@ interface Setup extends Settings {
   readonly isIdle?: boolean;
 }
 
-/** The plan moves web off the dear node a, to b. */
+/** The plan moves web off the expensive node a, to b. */
 export const WEB: Apps = { web: ['a', 2000], x: ['b', 500, PINNED], y: ['c', 500, PINNED] };
 
 export class Team extends Scene {
