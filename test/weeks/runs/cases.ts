@@ -1,7 +1,7 @@
 /** Runs that the generator draws too seldom. The judge reads them like any other, and each also states its outcome. */
 import assert from 'node:assert/strict';
 import { PINNED } from '../rules/scene.ts';
-import { drawBasicRun, drawTimedRun, STORE } from './draw.ts';
+import { drawBasicRun, drawRun, drawTimedRun, STORE } from './draw.ts';
 import type { Disturbance } from './drawn.ts';
 import { type Case, fail, fixed } from './fixed.ts';
 import type { History } from './history.ts';
@@ -25,6 +25,12 @@ function seeded(name: string, seed: number, said: RegExp, draw = drawBasicRun): 
 }
 
 export const CASES: readonly Case[] = [
+  seeded(
+    'the pods that an undone batch has moved are soaked',
+    1440035,
+    /Undid the moves[^\n]*\nSoaking slot 2/,
+    drawRun,
+  ),
   seeded(
     'an undo keeps its copy in place of a pod on a dead node',
     50102,

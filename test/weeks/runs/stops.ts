@@ -17,7 +17,7 @@ import { isCopy, stoppingOn } from './state.ts';
 const NODES: Nodes = { a: [6], b: [5], c: [4], x: [1], y: [1] };
 const DRAIN = ['a', 'b', 'c', '--yes'];
 
-/** A service with one replica is on each dear node. Its pods start in 20 seconds. */
+/** A service with one replica is on each expensive node. Its pods start in 20 seconds. */
 function stopping(
   name: string,
   needsS: number,
