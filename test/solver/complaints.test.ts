@@ -172,7 +172,7 @@ const COMPLAINTS: Complaint[] = [
     twin: { snapshot: { ...pair(), nodes: [node('n1', 4, 10), node('n2', 4, 1)] }, moves: MOVED },
   },
   {
-    about: 'a dear node with devices is kept for what needs none (aws 8447)',
+    about: 'an expensive node with devices is kept for what needs none (aws 8447)',
     snapshot: {
       ...pair(),
       nodes: [node('n1', 4, 30, { allocatable: { cpu: 4, 'nvidia.com/gpu': 1 } }), node('n2', 4, 1)],

@@ -44,7 +44,7 @@ async function planOf(snapshot: Snapshot, options: Options) {
   return solution.plan;
 }
 
-test('dear pools change neither the price of a move nor the scales of the search', () => {
+test('expensive pools change neither the price of a move nor the scales of the search', () => {
   for (const seed of range(12 * FACTOR)) {
     const snapshot = fleetOf(12 + (seed % 20), seed);
     const beside = besideDearPools(snapshot, seed);
@@ -66,7 +66,7 @@ test('dear pools change neither the price of a move nor the scales of the search
   }
 });
 
-test('fleets beside dear pools keep their saving', { timeout: 600_000 }, async () => {
+test('fleets beside expensive pools keep their saving', { timeout: 600_000 }, async () => {
   // Plans of nearly equal value can differ much in their bill, so the saving is net of the price of moves.
   const savingOf = async (snapshot: Snapshot): Promise<number> => {
     const { bill, objective } = await planOf(snapshot, { reserve, workLimit: 400_000 });
@@ -101,7 +101,7 @@ test.each([
   expect(beside).toBeGreaterThan(0.95 * alone);
 });
 
-test('hosts that are three times as dear raise the price of a move only if they serve the same replicas', () => {
+test('hosts that are three times as expensive raise the price of a move only if they serve the same replicas', () => {
   const snapshot = fleetOf(12, 1);
   const price = Number((300 * Number(defaultAlpha(snapshot))).toFixed(4));
   const alphaBeside = (purpose: object): string =>
@@ -175,7 +175,7 @@ test('beside side nodes and exempt workloads, no bound is above the optimum', {
   expect(exempting).toBeGreaterThan(3 * FACTOR);
 });
 
-test('beside dear pools, plans with mixed rules pass the checker', { timeout: 600_000 }, async () => {
+test('beside expensive pools, plans with mixed rules pass the checker', { timeout: 600_000 }, async () => {
   for (const seed of range(8 * FACTOR)) {
     const snapshot = mixedSnapshot(besideDearPools(largerSnapshot(seed), seed), seed);
     const options = { ...mixedOptions(snapshot, seed), reserve: drawnReserve(snapshot, seed) };

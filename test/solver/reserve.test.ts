@@ -206,7 +206,7 @@ test.each([
 );
 
 test.each([1, 2, 3])(
-  'new nodes make a plan with a reserve no dearer: seed %i',
+  'new nodes make a plan with a reserve no more expensive: seed %i',
   { tags: 'slow' },
   async (seed) => {
     const snapshot = fleetSnapshot(drawFleet(30, seed, { hasRules: true }));
