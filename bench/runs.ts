@@ -8,8 +8,7 @@ const { values } = readFlags(process.argv.slice(2), {
   // Each as PART:NODES:SEED.
   cases: {
     type: 'string',
-    default:
-      'agent:50:131211,apply:50:131211,agent:500:131209,apply:500:131210,apply:500:131212,apply:500:131213,agent:2000:131208',
+    default: 'agent:50:131211,apply:50:131211,agent:400:144001,agent:400:144002,agent:2000:144011',
   },
   // Computing takes no simulated time, so a seed gives the same run on every machine.
   'free-cpu': { type: 'boolean' },

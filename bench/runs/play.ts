@@ -115,15 +115,36 @@ export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figur
       ).size;
     const peaks = watchPeaks(site);
     let computing: ComputingTime | undefined;
-    const usage = (): Figures => ({
-      ...begun?.read(),
-      ...peaks(),
-      ...(computing && { longestBlockS: computing.longestBlockMs / 1000 }),
-    });
+    const figures = (): Figures => {
+      const { planned, free, read } = begun ?? assert.fail('no run began');
+      const { removed, cordons } = fleet;
+      return {
+        planned: planned.length,
+        withoutBroken: free.size,
+        ...Object.fromEntries(MARKS.map((minutes) => [`after${minutes}`, removedBy(minutes)])),
+        removedOfThose: removedBy(),
+        removed: removed.length,
+        runs: history.all('run').length,
+        paused: site.count(/^Paused/),
+        batches: history.all('batch').length,
+        moves: history.all('adopted').length,
+        lostReplicas: fleet.lostReplicas,
+        halfDrained: Math.max(0, ...cordons.map(({ halfDrained }) => halfDrained)),
+        budget: cordons.at(0)?.budget ?? 0,
+        mostOfBudgetPercent: Math.max(
+          0,
+          ...cordons.map(({ halfDrained, budget }) => (100 * halfDrained) / budget),
+        ),
+        ...(by === 'agent' && { overBudget: [...keepsPoolBudget(history)].length }),
+        ...read(),
+        ...peaks(),
+        ...(computing && { longestBlockS: computing.longestBlockMs / 1000 }),
+      };
+    };
     history.onEntry = ({ is }) => {
       if (is === 'batch')
         shape.log(
-          `Batch: ${JSON.stringify({ removed: fleet.removed.length, ...usage() }, (_, value) => (typeof value === 'number' ? Math.round(value) : value))}`,
+          `Batch: ${JSON.stringify(figures(), (_, value) => (typeof value === 'number' ? Math.round(value) : value))}`,
         );
       if (is !== 'run' || begun) return;
       const planned = journalSlots(scene).flatMap(({ emptied }) => emptied);
@@ -150,27 +171,7 @@ export function playWholeRun(shape: Shape, by: 'apply' | 'agent'): Promise<Figur
         () => !site.hasRun && removedBy() >= ENOUGH * (begun?.free.size ?? 0),
       );
     }
-    const { planned, free } = begun ?? assert.fail('no run began');
-    const [used, { removed, cordons }] = [usage(), fleet];
-    return {
-      planned: planned.length,
-      withoutBroken: free.size,
-      ...Object.fromEntries(MARKS.map((minutes) => [`after${minutes}`, removedBy(minutes)])),
-      removedOfThose: removedBy(),
-      removed: removed.length,
-      runs: history.all('run').length,
-      paused: site.count(/^Paused/),
-      batches: history.all('batch').length,
-      moves: history.all('adopted').length,
-      lostReplicas: fleet.lostReplicas,
-      halfDrained: Math.max(...cordons.map(({ halfDrained }) => halfDrained)),
-      budget: cordons[0].budget,
-      mostOfBudgetPercent: Math.max(
-        ...cordons.map(({ halfDrained, budget }) => (100 * halfDrained) / budget),
-      ),
-      ...(by === 'agent' && { overBudget: [...keepsPoolBudget(history)].length }),
-      ...used,
-    };
+    return figures();
   });
 }
 
