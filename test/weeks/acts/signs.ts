@@ -1,6 +1,7 @@
 /** Rollbacks, previews and reopened cordons beside a node that looks broken. */
 import assert from 'node:assert/strict';
 import { abort } from '../../../client/commands/abort.ts';
+import { commit } from '../../../client/commands/commit.ts';
 import { drain } from '../../../client/commands/drain.ts';
 import { resume } from '../../../client/commands/resume.ts';
 import { rollback } from '../../../client/commands/rollback.ts';
@@ -9,6 +10,7 @@ import type { Story } from '../marks/site.ts';
 import { app } from '../ordinary/apps.ts';
 import { type Apps, type Nodes, PINNED, story } from '../rules/scene.ts';
 import { STORE } from '../runs/draw.ts';
+import { Cloud, REMOVE } from './cloud.ts';
 
 const NODES: Nodes = { a: [5], b: [4], x: [1], y: [1] };
 const TWO: Apps = { web: ['a'], api: ['b'], log: ['xy', 100, PINNED] };
@@ -47,6 +49,19 @@ export const SIGNS: readonly Story[] = [
       assert.equal(scene.site.lines.join('\n').match(/KernelDeadlock/g)?.length, 1);
     }),
   ),
+  story("a pool's minimum keeps a healthy node before a broken one", NODES, TWO, async (scene) => {
+    const { site } = scene;
+    const cloud = new Cloud(site);
+    for (const node of 'ab')
+      site.edit(node, { metadata: { labels: { 'eks.amazonaws.com/nodegroup': 'main' } } });
+    await scene.plan();
+    await scene.apply('--emptied', REMOVE, '--commit');
+    reportFault(site, 'b');
+    const metadata = { name: 'cluster-autoscaler-status', namespace: 'kube-system' };
+    const data = { status: 'nodeGroups:\n- name: eks-main-1\n  health: {minSize: 1}' };
+    site.store.put({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
+    assert.deepEqual([await scene.run(commit, '--yes'), cloud.destroyed], [1, ['b']]);
+  }),
   ...(['during', 'after'] as const).map((when) =>
     story(
       `a Pending pod gets a healthy emptied node before a broken one, ${when} the run`,

@@ -5,10 +5,12 @@ import { abort } from '../../../client/commands/abort.ts';
 import { apply } from '../../../client/commands/apply.ts';
 import { commit } from '../../../client/commands/commit.ts';
 import { drain } from '../../../client/commands/drain.ts';
+import { resume } from '../../../client/commands/resume.ts';
 import { rollback } from '../../../client/commands/rollback.ts';
+import { Journal } from '../../../client/execute/journal/journal.ts';
 import { isUp, MINUTE } from '../cluster.ts';
 import type { Story } from '../marks/site.ts';
-import { app } from '../ordinary/apps.ts';
+import { type App, app } from '../ordinary/apps.ts';
 import { NODE_POOL } from '../ordinary/objects.ts';
 import { type Apps, type Nodes, PINNED, type Scene, story } from '../rules/scene.ts';
 import { ApiServer } from '../runs/api-server.ts';
@@ -234,6 +236,19 @@ const PODS: readonly Story[] = [
   ),
 ];
 
+/** Kills a drain of a that has added a replica to web. */
+async function killDuringScale(scene: Scene): Promise<App> {
+  const { site } = scene;
+  const web = site.cluster.apps.get('web') ?? assert.fail();
+  new ApiServer(scene, { sweeper: 'gates' }, new History());
+  site.sweeper = 'elected';
+  await site.wait(0.5);
+  const client = new Client(site, drain, 'a', '--yes');
+  await site.until(() => site.podsOf('web').some(isReplacement));
+  await client.kill();
+  return web;
+}
+
 const ROLLOUTS: readonly Story[] = (['ImagePullBackOff', 'ContainerCreating', undefined] as const).map(
   (failure) =>
     story(
@@ -242,13 +257,7 @@ const ROLLOUTS: readonly Story[] = (['ImagePullBackOff', 'ContainerCreating', un
       { ...LOG, web: ['axy'] },
       async (scene) => {
         const { site } = scene;
-        const web = site.cluster.apps.get('web') ?? assert.fail();
-        new ApiServer(scene, { sweeper: 'gates' }, new History());
-        site.sweeper = 'elected';
-        await site.wait(0.5);
-        const client = new Client(site, drain, 'a', '--yes');
-        await site.until(() => site.podsOf('web').some(isReplacement));
-        await client.kill();
+        const web = await killDuringScale(scene);
         site.cluster.failureOf = () => failure && failedStatus(failure);
         web.revision++;
         site.cluster.reconcile();
@@ -264,4 +273,27 @@ const ROLLOUTS: readonly Story[] = (['ImagePullBackOff', 'ContainerCreating', un
     ),
 );
 
-export const DESTRUCTION: readonly Story[] = [...NEW_NODES, ...EMPTIED_NODES, ...PODS, ...ROLLOUTS];
+const SLOW_ROLLOUT = story(
+  'an undo that nobody has asked for waits out a slow rollout, and restores the count',
+  NODES,
+  { ...LOG, web: ['axy'] },
+  async (scene) => {
+    const { site } = scene;
+    const web = await killDuringScale(scene);
+    site.cluster.startMsOf = () => 15 * MINUTE;
+    web.revision++;
+    // The sweeper leaves the batch alone, so its journal is marked for an undo by hand.
+    await (await Journal.read(site.store.kube))?.write({ stage: 'undo' });
+    assert.deepEqual([await scene.run(resume, '--take-over'), web.replicas], [1, 4]);
+    await site.wait(90);
+    assert.deepEqual([await scene.run(abort), web.replicas], [0, 3]);
+  },
+);
+
+export const DESTRUCTION: readonly Story[] = [
+  ...NEW_NODES,
+  ...EMPTIED_NODES,
+  ...PODS,
+  ...ROLLOUTS,
+  SLOW_ROLLOUT,
+];

@@ -96,6 +96,14 @@ export const HELD_RESOURCES: readonly Story[] = [
       assert.equal(await client.end(), 0);
     },
   ),
+  migration('a drain does not wait for a volume that was stuck before', WITH_VOLUME, async ({ scene }) => {
+    const { site } = scene;
+    const [pod] = site.podsOf('db');
+    attach(site, pod, 600);
+    scene.editPod(pod, { nodeName: 'x' });
+    await scene.start('bare', 'a', 100, PINNED);
+    assert.equal(await new Client(site, drain, 'a', '--yes', '--force').end(30), 0);
+  }),
   ...['apply', 'drain'].map((by) =>
     migration(
       `${by} waits for its stopping pods when they fill an unseen quota`,
