@@ -141,11 +141,9 @@ function deploy({ api }: Driver, fault: string, value: string): Promise<unknown>
 
 const deployBroken = (user: Driver) => deploy(user, FAULT.waiting, 'InvalidImageName');
 
-async function awaitRollout({ api }: Driver): Promise<void> {
-  await until('the new version has a pod', async () => {
-    const { metadata } = await api.get<KubernetesObject>(WEB);
-    return metadata.annotations?.['deployment.kubernetes.io/revision'] === '2';
-  });
+/** The rollout itself deletes one of the four Ready pods, as its `maxUnavailable` allows. */
+function awaitRollout(user: Driver): Promise<void> {
+  return until('the rollout has deleted a pod', async () => (await user.pods()).filter(isReady).length === 3);
 }
 
 /** The run had added one replica to three. */
