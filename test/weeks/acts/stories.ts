@@ -290,10 +290,34 @@ const SLOW_ROLLOUT = story(
   },
 );
 
+const WAITING_COMMANDS: readonly Story[] = (
+  [
+    ['rollback', rollback, []],
+    ['a drain of another node', drain, ['b']],
+  ] as const
+).map(([name, command, nodes]) =>
+  story(
+    `${name} pauses during a slow rollout, so that the count can be restored`,
+    { ...NODES, b: [5] },
+    { ...LOG, web: ['axy'] },
+    async (scene) => {
+      const { site } = scene;
+      const web = await killDuringScale(scene);
+      site.cluster.startMsOf = () => 15 * MINUTE;
+      web.revision++;
+      site.cluster.reconcile();
+      assert.deepEqual([await scene.run(command, ...nodes, '--yes', '--take-over'), site.hasRun], [1, true]);
+      await site.wait(90);
+      assert.deepEqual([await scene.run(abort), web.replicas], [0, 3]);
+    },
+  ),
+);
+
 export const DESTRUCTION: readonly Story[] = [
   ...NEW_NODES,
   ...EMPTIED_NODES,
   ...PODS,
   ...ROLLOUTS,
   SLOW_ROLLOUT,
+  ...WAITING_COMMANDS,
 ];
