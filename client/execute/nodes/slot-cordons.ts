@@ -37,9 +37,8 @@ export function nodesToCordon(
 }
 
 /** Whether the scheduler may place a successor. An only replica misses its gate if the client stops. */
-function mayStray({ way, controller }: Group, pods: readonly Pod[]): boolean {
-  const isOwn = (pod: Pod): boolean => isLive(pod) && controllerOf(pod)?.uid === controller.uid;
-  return way === 'evict' || (way === 'recreate' && pods.filter(isOwn).length < 2);
+function mayStray({ way }: Group, ownPods: readonly Pod[]): boolean {
+  return way === 'evict' || (way === 'recreate' && ownPods.filter(isLive).length < 2);
 }
 
 /** The nodes to empty that still have a pod for the run to move. A Job ends by itself. */
@@ -53,8 +52,12 @@ function unfinishedNodes({ runSpec }: Journal, collected: Collected): string[] {
 
 /** Those of the unfinished nodes that a pod has left. */
 export function halfDrainedNodes(journal: Journal, collected: Collected): string[] {
-  const begun = sourcesOf(finishedMoves(journal.runSpec.slots, journal.progress));
+  const begun = begunNodes(journal);
   return unfinishedNodes(journal, collected).filter((node) => begun.has(node));
+}
+
+function begunNodes({ runSpec, progress }: Journal): Set<string> {
+  return sourcesOf(finishedMoves(runSpec.slots, progress));
 }
 
 /**
@@ -68,12 +71,15 @@ export async function liftEarlyCordons(
   collected: Collected,
 ): Promise<void> {
   const { runSpec, progress } = journal;
-  if (!hold || progress.isBack || groups.some((group) => mayStray(group, collected.all('Pod')))) return;
+  if (!hold || progress.isBack) return;
+  const podsOf = Map.groupBy(collected.all('Pod'), BY.controller);
+  if (groups.some((group) => mayStray(group, podsOf.get(group.controller.uid) ?? []))) return;
   const nodes = collected.all('Node');
   const sources = sourcesOf(runSpec.slots[progress.slot].moves);
-  const draining = [...halfDrainedNodes(journal, collected), ...sources];
+  const [unfinished, begun] = [unfinishedNodes(journal, collected), begunNodes(journal)];
+  const draining = [...unfinished.filter((node) => begun.has(node)), ...sources];
   const staying = new Set([...draining, ...heldNodes(approvalOf(runSpec))]);
-  const early = unfinishedNodes(journal, collected).filter(
+  const early = unfinished.filter(
     (name) => !staying.has(name) && marksOf(nodeNamed(nodes, name) ?? {}).cordonedBy === progress.run,
   );
   if (early.length === 0) return;
