@@ -18,22 +18,10 @@ export function isSettled({ metadata, spec, status }: Deployment | StatefulSet, 
   );
 }
 
-/** The reasons of the condition `Progressing` while a rollout has not completed. */
-const UNFINISHED = [
-  'NewReplicaSetCreated',
-  'FoundNewReplicaSet',
-  'ReplicaSetUpdated',
-  'ProgressDeadlineExceeded',
-];
-
 /** Whether a Deployment may be between two versions, for callers that do not know its earlier revision. */
 export function mayBeRollingOut({ metadata, status }: Deployment): boolean {
-  const { observedGeneration = 0, replicas = 0, updatedReplicas = 0, conditions = [] } = status ?? {};
-  return (
-    observedGeneration < (metadata?.generation ?? 0) ||
-    updatedReplicas < replicas ||
-    conditions.some(({ type, reason = '' }) => type === 'Progressing' && UNFINISHED.includes(reason))
-  );
+  const { observedGeneration = 0, replicas = 0, updatedReplicas = 0 } = status ?? {};
+  return observedGeneration < (metadata?.generation ?? 0) || updatedReplicas < replicas;
 }
 
 /**

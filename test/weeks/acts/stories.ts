@@ -1,5 +1,6 @@
 /** Fixed cases in which a mark, a name or an old reading suggests that something may be destroyed. */
 import assert from 'node:assert/strict';
+import type { Deployment } from 'kubernetes-types/apps/v1';
 import { ApiError } from '../../../client/cluster/api-error.ts';
 import { abort } from '../../../client/commands/abort.ts';
 import { apply } from '../../../client/commands/apply.ts';
@@ -313,6 +314,104 @@ const WAITING_COMMANDS: readonly Story[] = (
   ),
 );
 
+/** Lets `change` edit every Deployment that is stored from now on. */
+function editDeployments({ site: { store } }: Scene, change: (deployment: Deployment) => Deployment): void {
+  const put = store.put.bind(store);
+  store.put = (object, ...rest) => put(object.kind === 'Deployment' ? change(object) : object, ...rest);
+}
+
+function withProgress(status: string, reason: string) {
+  return (deployment: Deployment): Deployment => ({
+    ...deployment,
+    status: { ...deployment.status, conditions: [{ type: 'Progressing', status, reason }] },
+  });
+}
+
+/** Starts a rollout of `web` whose image is missing. @returns a function that mends it */
+function deployBadImage({ site }: Scene, web: App): () => void {
+  site.cluster.failureOf = () => failedStatus('ImagePullBackOff');
+  web.revision++;
+  site.cluster.reconcile();
+  return () => {
+    site.cluster.failureOf = () => undefined;
+    web.revision++;
+    for (const pod of site.podsOf('web')) if (pod.status?.phase === 'Pending') site.store.remove(pod);
+    site.cluster.reconcile();
+  };
+}
+
+const MENDED_ROLLOUTS: readonly Story[] = [
+  story(
+    'the agent restores the count after a rollout that fails briefly',
+    NODES,
+    { ...LOG, web: ['axy', 200] },
+    async (scene) => {
+      const { site } = scene;
+      const web = site.cluster.apps.get('web') ?? assert.fail();
+      new ApiServer(scene, { sweeper: 'gates' }, new History());
+      site.sweeper = 'elected';
+      await site.wait(0.5);
+      await site.startAgent({ emptied: 'cluster-autoscaler' }, { reserve: 'none', surplusFor: '0s' });
+      await site.until(() => web.replicas > 3);
+      await site.wait(0.02);
+      const mend = deployBadImage(scene, web);
+      await site.wait(4);
+      mend();
+      await site.wait(30);
+      assert.deepEqual([web.replicas, site.hasRun], [3, false]);
+    },
+  ),
+  story(
+    'a rollback gives up on a failing rollout only when Kubernetes has',
+    NODES,
+    { ...LOG, web: ['axy'] },
+    async (scene) => {
+      const { site } = scene;
+      const web = await killDuringScale(scene);
+      deployBadImage(scene, web);
+      assert.deepEqual([await scene.run(rollback, '--yes', '--take-over'), site.hasRun], [1, true]);
+      editDeployments(scene, withProgress('False', 'ProgressDeadlineExceeded'));
+      for (const each of site.store.all('deployments')) site.store.put(each);
+      assert.deepEqual([await scene.run(rollback, '--yes'), site.hasRun], [0, false]);
+      assert.deepEqual([web.replicas, site.count(/web keeps its 4 replicas/)], [4, 1]);
+    },
+  ),
+  ...(
+    [
+      ['resume waits for', resume, 3],
+      ['abort leaves', abort, 4],
+    ] as const
+  ).map(([name, command, replicas]) =>
+    story(`${name} a rollout that is paused for a minute`, NODES, { ...LOG, web: ['axy'] }, async (scene) => {
+      const { site } = scene;
+      const web = await killDuringScale(scene);
+      const until = Date.now() + MINUTE;
+      editDeployments(scene, (each) => ({
+        ...each,
+        spec: each.spec && { ...each.spec, paused: Date.now() < until },
+      }));
+      site.cluster.startMsOf = () => 100_000;
+      web.revision++;
+      site.cluster.reconcile();
+      assert.deepEqual([await scene.run(command, '--take-over'), web.replicas], [0, replicas]);
+    }),
+  ),
+  story(
+    'abort without a journal restores the count of a single version that has never completed',
+    NODES,
+    { ...LOG, web: ['axy'] },
+    async (scene) => {
+      const { site } = scene;
+      editDeployments(scene, withProgress('True', 'ReplicaSetUpdated'));
+      const web = await killDuringScale(scene);
+      for (const each of site.store.all('configmaps'))
+        if (each.metadata?.name === 'restow-run') site.store.remove(each);
+      await site.wait(3);
+      assert.deepEqual([await scene.run(abort, '--take-over'), web.replicas], [0, 3]);
+    },
+  ),
+];
+
 export const DESTRUCTION: readonly Story[] = [
   ...NEW_NODES,
   ...EMPTIED_NODES,
@@ -320,4 +419,5 @@ export const DESTRUCTION: readonly Story[] = [
   ...ROLLOUTS,
   SLOW_ROLLOUT,
   ...WAITING_COMMANDS,
+  ...MENDED_ROLLOUTS,
 ];
