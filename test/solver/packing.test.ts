@@ -44,6 +44,38 @@ test.each([
   expect(names(packing.open.members)).toEqual(open);
 });
 
+test.each([
+  [['new-b', 'new-c'], [], ['new-b', 'new-c']],
+  [['new-c'], ['old-b'], ['new-c', 'old-b']],
+])('on %j, a replica takes the zone of its sibling only if that has another', (opened, held, targets) => {
+  // The replica in b may only go to c. The one in a takes c first, although it could follow to b.
+  const zone = 'topology.kubernetes.io/zone';
+  const labels = { app: 'web' };
+  const { packing, names, index } = packingOf({
+    nodes: ['old-a', 'old-b', 'new-b', 'new-c'].map((name) => node(name, 4, 1, { [zone]: name.at(-1) })),
+    workloads: [
+      {
+        name: 'web',
+        labels,
+        requests: { cpu: 1 },
+        replicas: { 'old-a': 1, 'old-b': 1 },
+        topologySpreadConstraints: [
+          {
+            maxSkew: 1,
+            topologyKey: zone,
+            labelSelector: { matchLabels: labels },
+            whenUnsatisfiable: 'DoNotSchedule',
+          },
+        ],
+      },
+    ],
+  });
+  const stuck = complete(changeNodes(packing, opened.map(index), ['old-a', 'old-b'].map(index)));
+  expect(names(stuck)).toEqual(['old-b']);
+  expect(names(complete(replaceHeld(packing, stuck)))).toEqual(held);
+  expect(names([...packing.node])).toEqual(targets);
+});
+
 test('a large pod that the loss of a full node would strand moves to a light node, and no node opens', () => {
   // The small pods of `full` level the room on a and b, and leave neither with three cores.
   const { packing, names } = packingOf(

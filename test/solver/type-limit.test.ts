@@ -84,6 +84,45 @@ test('a group that the free mix leaves alone tries its cheapest node first', asy
   );
 });
 
+test('two new nodes replace three, although the spread allows only one order of moves', async () => {
+  const zone = 'topology.kubernetes.io/zone';
+  const zones = ['a', 'b', 'c'];
+  const labels = { app: 'web' };
+  const spread = { maxSkew: 1, topologyKey: zone, labelSelector: { matchLabels: labels } };
+  const cluster: Snapshot = {
+    nodes: zones.map((z) => ({ name: z, pricePerHour: 10, allocatable: { cpu: 8 }, labels: { [zone]: z } })),
+    workloads: [
+      {
+        name: 'web',
+        labels,
+        requests: { cpu: '500m' },
+        replicas: { a: 1, b: 1 },
+        topologySpreadConstraints: [{ ...spread, whenUnsatisfiable: 'DoNotSchedule' }],
+      },
+      ...['b', 'c'].map((z) => ({
+        name: `db-${z}`,
+        requests: { cpu: '500m' },
+        replicas: { [z]: 1 },
+        nodeSelector: { [zone]: z },
+      })),
+      // Too many replicas for a proof.
+      ...names.map((name, i) => ({ name, requests: { cpu: '100m' }, replicas: { [zones[i % 3]]: 1 } })),
+    ],
+  };
+  const openable = zones.flatMap((z) =>
+    [4, 8].map((cpu) => ({
+      name: `cores-${cpu}-${z}`,
+      count: 3,
+      pricePerHour: cpu,
+      allocatable: { cpu },
+      labels: { [zone]: z, 'node.kubernetes.io/instance-type': `cores-${cpu}` },
+    })),
+  );
+  // The databases need a node in b and one in c, and the cheapest costs 4.
+  const { cost } = await plan(cluster, { openable, typesPerGroup: 1 });
+  expect(Number(cost.after)).toBe(8);
+});
+
 test('a search that is stored after every short step chooses the same types', async () => {
   const openable = catalogOf(machineTypes(2), 5);
   const { problem, strategy } = await prepare(

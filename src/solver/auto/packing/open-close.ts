@@ -5,6 +5,8 @@ import type { Move, Packing } from './packing.ts';
 /** Nodes compared for one replica, at first and when the rules refused all of them. */
 const CANDIDATES = 24;
 const MORE_CANDIDATES = 200;
+/** Replicas of one workload up to which they are all placed again for the sake of one. */
+const MOST_SIBLINGS = 8;
 
 /** A kept node is paid for anyway, so replicas may use it. */
 export function openKept(packing: Packing): void {
@@ -92,6 +94,36 @@ function rehouseOne(packing: Packing, replica: number, candidates: number): bool
   return insert(packing, replica, packing.targets.of(group), move, candidates);
 }
 
+/**
+ * Places a replica before the moved ones of its workload, which may have taken the only node or zone that the rules
+ * leave it. Changes nothing unless all of them end on open nodes.
+ */
+function rehouseBeforeSiblings(packing: Packing, replica: number): boolean {
+  const { replicas, node, open, witness } = packing;
+  const workload = replicas.workload[replica];
+  const [from, to] = [replicas.firstOf(workload), replicas.firstOf(workload + 1)];
+  if (to - from > MOST_SIBLINGS) return false;
+  const siblings = Array.from({ length: to - from }, (_, i) => from + i).filter(
+    (other) => node[other] !== replicas.home[other] && open.has(node[other]),
+  );
+  if (siblings.length === 0) return false;
+  const targets = siblings.map((other) => node[other]);
+  const mark = packing.mark();
+  // A later move may depend on an earlier one, so it is undone first.
+  for (const one of [replica, ...siblings].sort((a, b) => witness.slot[b] - witness.slot[a]))
+    if (node[one] !== replicas.home[one]) packing.tryMove(one, replicas.home[one]);
+  const isPlaced =
+    rehouseOne(packing, replica, MORE_CANDIDATES) &&
+    siblings.every(
+      (other, i) =>
+        node[other] === targets[i] ||
+        packing.tryMove(other, targets[i]) ||
+        rehouseOne(packing, other, MORE_CANDIDATES),
+    );
+  if (!isPlaced) packing.rollBack(mark);
+  return isPlaced;
+}
+
 /** A new node exists only with a replica, so this gives it the smallest that moves anyway. @returns whether it exists */
 export function occupy(packing: Packing, node: number): boolean {
   const { problem, replicas, hosted } = packing;
@@ -159,7 +191,8 @@ export function* replaceHeld(packing: Packing, held: readonly number[]): Task<nu
     let allowance = price[source];
     const stuck = yield* rehouse(packing, [...packing.stayers[source], ...packing.visitors[source]]);
     const isEmptied = stuck.every((replica) => {
-      if (rehouseOne(packing, replica, MORE_CANDIDATES)) return true;
+      if (rehouseOne(packing, replica, MORE_CANDIDATES) || rehouseBeforeSiblings(packing, replica))
+        return true;
       const isNew = (node: number): boolean => price[node] < allowance && !packing.open.has(node);
       const target = cheapest.find(
         (node) => isNew(node) && misfit(packing, replica, node) < 2 && packing.tryMove(replica, node),
