@@ -237,13 +237,19 @@ const PODS: readonly Story[] = [
   ),
 ];
 
-/** Kills a drain of a that has added a replica to web. */
-async function killDuringScale(scene: Scene): Promise<App> {
+/** Starts the gate and its sweeper, so that runs move pods by scaling. @returns the app web */
+async function startGate(scene: Scene): Promise<App> {
   const { site } = scene;
-  const web = site.cluster.apps.get('web') ?? assert.fail();
   new ApiServer(scene, { sweeper: 'gates' }, new History());
   site.sweeper = 'elected';
   await site.wait(0.5);
+  return site.cluster.apps.get('web') ?? assert.fail();
+}
+
+/** Kills a drain of a that has added a replica to web. */
+async function killDuringScale(scene: Scene): Promise<App> {
+  const { site } = scene;
+  const web = await startGate(scene);
   const client = new Client(site, drain, 'a', '--yes');
   await site.until(() => site.podsOf('web').some(isReplacement));
   await client.kill();
@@ -347,10 +353,7 @@ const MENDED_ROLLOUTS: readonly Story[] = [
     { ...LOG, web: ['axy', 200] },
     async (scene) => {
       const { site } = scene;
-      const web = site.cluster.apps.get('web') ?? assert.fail();
-      new ApiServer(scene, { sweeper: 'gates' }, new History());
-      site.sweeper = 'elected';
-      await site.wait(0.5);
+      const web = await startGate(scene);
       await site.startAgent({ emptied: 'cluster-autoscaler' }, { reserve: 'none', surplusFor: '0s' });
       await site.until(() => web.replicas > 3);
       await site.wait(0.02);
