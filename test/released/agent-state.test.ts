@@ -5,12 +5,15 @@ import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { agentConfig } from '../../client/agent/config.ts';
+import { holdInRun } from '../../client/agent/holds.ts';
 import { Ledger } from '../../client/agent/ledger.ts';
 import { publishedFigures, publishedReport } from '../../client/agent/published.ts';
 import { reportMetrics } from '../../client/agent/report-metrics.ts';
 import { agentStatus, statusText } from '../../client/agent/status.ts';
+import { isUnstartable } from '../../client/execute/drain/unstartable.ts';
 import { mayRetry } from '../../client/execute/journal/failed-starts.ts';
 import { Journal } from '../../client/execute/journal/journal.ts';
+import { findOpened } from '../../client/execute/nodes/open-nodes.ts';
 import { reportOf, reportText } from '../../client/execute/status/report.ts';
 import { metricsText } from '../../src/network/metrics-text.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
@@ -22,6 +25,10 @@ import evacuating from './agent-state-11-evacuation.json' with { type: 'json' };
 import paused from './agent-state-12-paused.json' with { type: 'json' };
 import removing from './journal-12-removal.json' with { type: 'json' };
 import retrying from './journal-15-retried.json' with { type: 'json' };
+import guessing from './journal-16-guessed.json' with { type: 'json' };
+import detaching from './journal-16-mounted-claims.json' with { type: 'json' };
+import tied from './journal-16-tie.json' with { type: 'json' };
+import sparing from './journal-16-unstartable.json' with { type: 'json' };
 import { releasesFrom } from './releases.ts';
 
 const AUTOMATIC_RUNS = releasesFrom('0.3').map(({ number }): typeof evicting =>
@@ -108,6 +115,36 @@ test('a released journal keeps the pods that may restart again', async () => {
   const mayRestart = (creationTimestamp: string) =>
     mayRetry(progress, { metadata: { ownerReferences, creationTimestamp } });
   expect(['2026-01-05T00:19:00Z', '2026-01-05T00:20:00Z'].map(mayRestart)).toEqual([true, false]);
+});
+
+/** A released journal, after today's client has taken it over. */
+async function takenOver(state: { configMaps: object }) {
+  const kube = cluster(state);
+  await (await Journal.read(kube))?.write({ epoch: 9 });
+  return { kube, journal: (await Journal.read(kube)) as Journal };
+}
+
+test('a released journal keeps a node that was only guessed apart from its own', async () => {
+  const context = await takenOver(guessing);
+  const [planned] = context.journal.runSpec.approval?.open ?? [];
+  expect(await findOpened(context, planned)).toMatchObject({ isGuess: true });
+});
+
+test('a released journal keeps the controllers whose pods cannot start', async () => {
+  const { journal } = await takenOver(sparing);
+  expect(['web-1', 'api-1'].map((uid) => isUnstartable(journal, uid))).toEqual([true, false]);
+});
+
+test("a released journal keeps the tie that ends the agent's run", async () => {
+  expect(await holdInRun((await takenOver(tied)) as never, {} as never, false)).toEqual({
+    code: 'DisruptionBudget',
+    detail: expect.stringContaining('must leave a, b together'),
+  });
+});
+
+test('a released journal keeps the claims whose volumes its drain waits for', async () => {
+  const { journal } = await takenOver(detaching);
+  expect(journal.runSpec.approval?.mountedClaims).toEqual(['shop/data-db-0']);
 });
 
 const STATES = [released, evicting, ...AUTOMATIC_RUNS];

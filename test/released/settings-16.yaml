@@ -1,0 +1,2 @@
+unpin: [node-broken, empty-dir]
+maxMoves: 6
