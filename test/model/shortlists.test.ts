@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import type { ScoredNode } from '../../src/model/place-scores.ts';
 import { scorePlaces } from '../../src/model/score-places.ts';
 import { regions } from '../generate/regions.ts';
 import { planOf } from '../solver/planned.ts';
@@ -10,7 +9,6 @@ const trafficPrices = plain.latency?.pairs.map(({ from, to, microseconds }) => (
   to,
   pricePerGB: microseconds > 1000 ? 0.2 : 0.01,
 }));
-const byRank = (nodes: ScoredNode[]) => nodes.toSorted((a, b) => Number(a.rank) - Number(b.rank));
 
 test.each([
   ['latency limits', { snapshot: plain, options: { keepLatency: true } }],
@@ -27,13 +25,11 @@ test.each([
     sample.map(({ workload }) => workload),
   ).replicas;
   for (const { replica, nodes } of sample) {
-    const staying = byRank(full.find((each) => each.replica === replica)?.nodes ?? []).filter(
+    const staying = (full.find((each) => each.replica === replica)?.nodes ?? []).filter(
       ({ removed }) => !removed,
     );
-    expect(byRank(nodes)).toEqual(staying.slice(0, 5));
-    const added = byRank(nodes)
-      .slice(1)
-      .map(({ extraBytesInFlight = 0 }) => extraBytesInFlight);
+    expect(nodes).toEqual(staying.slice(0, 5));
+    const added = nodes.slice(1).map(({ extraBytesInFlight = 0 }) => extraBytesInFlight);
     if (request.snapshot === plain) expect(added).toEqual(added.toSorted((a, b) => a - b));
   }
 });

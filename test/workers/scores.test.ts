@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import objects from '../../examples/cluster/objects.json';
 import committed from '../../examples/hand/scores.json';
 import snapshot from '../../examples/hand/snapshot.json';
+import type { PlaceScores } from '../../src/model/place-scores.ts';
 import { startApp } from './start-app.ts';
 
 async function ask(body: unknown) {
@@ -44,4 +46,19 @@ test('moves of unknown replicas or nodes are refused, all at once', async () => 
   const opened = { name: 'spare', count: 1, pricePerHour: 1, allocatable: { cpu: 4 } };
   const toOpened = { slots: [{ moves: [{ ...move, to: 'spare-new-1' }] }] };
   expect((await ask({ snapshot, options: { openable: [opened] }, plan: toOpened })).status).toBe(200);
+});
+
+test("the example cluster's nodes are listed by rank, and their scores fall", async () => {
+  const response = await startApp().app.request('/v1/plans?scores=true&strategy=heuristic', {
+    method: 'POST',
+    headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify(objects),
+  });
+  const { replicas } = (await response.json<{ scores: PlaceScores }>()).scores;
+  expect(replicas.filter(({ nodes }) => nodes.length > 5).length).toBeGreaterThan(5);
+  for (const { nodes } of replicas) {
+    expect(nodes.map(({ rank }) => rank)).toEqual(nodes.map((_, i) => i + 1));
+    const scores = nodes.map(({ score }) => score);
+    expect(scores).toEqual(scores.toSorted((a, b) => b - a));
+  }
 });
