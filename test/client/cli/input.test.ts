@@ -262,6 +262,22 @@ test.each([
   expect([text.includes('restow apply'), text.includes('your own tools')]).toEqual([expected, !expected]);
 });
 
+test('a stand-in for a managed database does not keep a snapshot from being sent to apply', async () => {
+  const labels = { 'kubernetes.io/os': 'linux' };
+  const snapshot = {
+    nodes: [
+      ...[1, 2].map((n) => ({ name: `n${n}`, pricePerHour: n, allocatable: { cpu: 4 }, labels })),
+      { name: 'cloud', pricePerHour: 0, allocatable: {}, removable: false },
+    ],
+    workloads: [
+      { name: 'web', requests: { cpu: 1 }, replicas: [{ name: 'web-a', node: 'n2' }] },
+      { name: 'managed', requests: {}, replicas: { cloud: 1 }, movable: false },
+    ],
+  };
+  const { text } = await restow('plan', file(JSON.stringify(snapshot)));
+  expect([text.includes('restow apply'), text.includes('your own tools')]).toEqual([true, false]);
+});
+
 test('a snapshot without pod names is not sent to apply', async () => {
   const snapshot = 'examples/hand/snapshot.json';
   const unsaved = await restow('plan', snapshot);
