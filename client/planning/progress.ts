@@ -33,6 +33,11 @@ export class Search {
     return this.#stoppedBy;
   }
 
+  /** Whether the user has set a time limit, or pressed Ctrl-C. */
+  get isLimited(): boolean {
+    return Number.isFinite(this.#milliseconds) || this.#stoppedBy !== undefined;
+  }
+
   get hasCutSteps(): boolean {
     return this.#hasCutSteps;
   }

@@ -64,7 +64,7 @@ function messyCluster(seed: number) {
 
 test("the example's screen has the bill, the risk, the further savings and the next command", async () => {
   expect(await screenOf('examples/cluster/objects.json', '--work-limit', '200000')).toMatch(
-    /^Save about [\d,]+ USD a month \(\d+ %\): 3,170 today → [\d,]+, at estimated prices\n.*! \d+ pods .*emptyDir data.*Save up to.*--catalog.*Already wrong: no room for 1 pending pod.*restow apply plan.json\n$/s,
+    /^Save about [\d,]+ USD a month \(\d+ %\): 3,170 today → [\d,]+, at estimated prices\n.*! \d+ pods .*emptyDir data.*These steps raise the saving to.*--catalog.*Already wrong: no room for 1 pending pod.*restow apply plan.json\n$/s,
   );
 });
 
@@ -209,7 +209,7 @@ test.each(['summary', 'wide'])('a chosen step that saves nothing is named in the
 test('a step is one row, whose catches read as one text beside its flags', async () => {
   const dump = file(list(big, small, statefulSet('db', ['big'], scratch)));
   expect(await screenOf(dump, ...NO_RESERVE)).toMatch(
-    /^Save up to 7,300 USD a month with this step:\n {2}\+6,570 {2}Allow restarts: 1 pod briefly down, emptyDir data lost\n +--allow-recreate --unpin empty-dir\n/m,
+    /^This step raises the saving to 7,300 USD a month:\n {2}\+6,570 {2}Allow restarts: 1 pod briefly down, emptyDir data lost\n +--allow-recreate --unpin empty-dir\n/m,
   );
   expect(await screenOf(file(list(big, small, statefulSet('db', ['big']))), ...NO_RESERVE)).toMatch(
     /^ {2}\+6,570 {2}Allow restarts: 1 pod briefly down +--allow-recreate$/m,
@@ -233,6 +233,59 @@ test('a workload with several causes is listed once, and a cause is never only a
   expect((await restow('plan', file(list(big, small, pod('bare', 'big'))))).text).toContain(
     'Blocked by shop/bare: It has no controller to create a replacement pod. Run these pods under a Deployment. That frees at most 1 node',
   );
+});
+
+test("a remark's further lines are indented", async () => {
+  expect(await screenOf(file(list(big, small, pod('bare', 'big'))), ...NO_RESERVE)).toMatch(
+    /^Blocked by shop\/bare: .*\n( {2}\S.*\n)+\S/m,
+  );
+});
+
+test('a workload that the snapshot pins is listed only with -o wide, or if nothing can be saved', async () => {
+  const nodes = [1, 2, 3].map((n) => ({ name: `n${n}`, pricePerHour: n, allocatable: { cpu: 4 } }));
+  const on = (name: string, node: string, movable = true) => ({
+    name,
+    requests: { cpu: 1 },
+    replicas: { [node]: 1 },
+    movable,
+  });
+  const pinned = [on('base', 'n1'), on('postgres', 'n3', false)];
+  const saves = file({ nodes, workloads: [...pinned, on('web', 'n2')] });
+  expect(await screenOf(saves)).toMatch(/^Save (?!.*(Blocked by|movable))/s);
+  expect((await restow('plan', saves, '-o', 'wide')).text).toContain('Set movable to true');
+  const stuck = file({
+    nodes: [nodes[0], nodes[2]],
+    workloads: [on('postgres', 'n3', false), on('base', 'n1', false)],
+  });
+  expect(await screenOf(stuck)).toMatch(
+    /What cannot move:.* and 1 more: The snapshot pins it\.(?!.*movable)/s,
+  );
+});
+
+test.each([
+  ['restow.dev/movable', 'false'],
+  ['karpenter.sh/do-not-disrupt', 'true'],
+  ['cluster-autoscaler.kubernetes.io/safe-to-evict', 'false'],
+])('the screen does not ask to remove the annotation %s', async (key, value) => {
+  const db = deployment('db', ['big'], { metadata: { annotations: { [key]: value } } });
+  const dump = file(list(big, small, db, priced('other', 5), deployment('web', ['other'])));
+  expect((await restow('plan', dump, '-o', 'wide')).text).toContain('Remove the annotation');
+  expect((await restow('plan', dump)).text).toMatch(/^Save (?!.*annotation)/);
+});
+
+test('a wide gap gets the flag for a longer search, unless the user has set a limit', async () => {
+  const advice = 'A longer search may find a better plan: add --time-limit 2m.\n';
+  expect(await screenOf(file(list(big, small, web)), ...NO_RESERVE)).not.toContain(advice);
+  // Without work, the search leaves the gap that the default limit leaves on a hard cluster.
+  const { plan } = embedded;
+  const spy = vi
+    .spyOn(embedded, 'plan')
+    .mockImplementation((body) => plan({ ...body, options: { ...body.options, workLimit: 1 } }));
+  onTestFinished(() => spy.mockRestore());
+  const argv = ['examples/cluster/objects.json', '--steps', 'none'];
+  expect(await screenOf(...argv)).toContain(`\n${advice}`);
+  for (const limit of ['--work-limit=1000', '--time-limit=1m', '--gap=1%', '--strategy=heuristic'])
+    expect(await screenOf(...argv, limit), limit).not.toContain('longer search');
 });
 
 test('of many added workloads, the screen names those that find no room', async () => {

@@ -109,7 +109,7 @@ test.each([
     { name: 'db', requests: { cpu }, replicas: { a: 1 }, movable: false },
     { name: 'web', requests: { cpu: 2 }, replicas: { b: 1 } },
   ];
-  const { text } = await restow('plan', file({ nodes: rounded.snapshot.nodes, workloads }));
+  const { text } = await restow('plan', file({ nodes: rounded.snapshot.nodes, workloads }), '-o', 'wide');
   expect(text).toContain('default/db');
   expect(text.includes('frees at most')).toBe(isShown);
 });
