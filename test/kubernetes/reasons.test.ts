@@ -5,5 +5,7 @@ import { REASON_CODES } from '../../src/kubernetes/pins/reasons.ts';
 
 test('every reason has its place in docs/reference/kubernetes.md', () => {
   const page = readFileSync(join(import.meta.dirname, '../../docs/reference/kubernetes.md'), 'utf8');
-  expect(REASON_CODES.filter((code) => !page.includes(`\`${code}\``))).toEqual([]);
+  // No conversion gives `system-namespace` any more.
+  const current = REASON_CODES.filter((code) => code !== 'system-namespace');
+  expect(current.filter((code) => !page.includes(`\`${code}\``))).toEqual([]);
 });

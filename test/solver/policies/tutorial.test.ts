@@ -41,7 +41,8 @@ async function movesBy(policy: Policy): Promise<string[]> {
 }
 
 test('the tutorial builds a policy in 30 lines that does what it says', async () => {
-  const [, code] = /```ts\n([\s\S]*?)```/.exec(readFileSync('docs/guides/policies.md', 'utf8')) ?? [];
+  const [, code] =
+    /## Add a placement policy.*?```ts\n(.*?)```/s.exec(readFileSync('docs/architecture.md', 'utf8')) ?? [];
   const folder = mkdtempSync(join(tmpdir(), 'policy-'));
   try {
     // The file is written to another folder, so its imports are adjusted.
