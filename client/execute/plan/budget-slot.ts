@@ -27,6 +27,9 @@ interface Drains {
   readonly isDue: (move: Move) => boolean;
 }
 
+/** Fits the first slot of an order into a budget. */
+type Fit = (order: readonly RunSlot[], allowedOf: Allowance) => Part;
+
 /**
  * Fits the next slot into the budgets. Half-drained nodes count too, and are finished first. Only if their pods cannot
  * move yet do other nodes begin beyond the budget.
@@ -35,38 +38,60 @@ export function withinPoolBudgets(
   input: RepairInput,
   slots: readonly RunSlot[],
   budgets: PoolBudgets,
-  { runSpec, draining, isDue }: Drains,
+  drains: Drains,
 ): Regrouped {
-  const fitted = (order: readonly RunSlot[], allowedOf: Allowance): Part =>
-    allowedPart(input, order, runSpec, allowedOf);
+  const fitted: Fit = (order, allowedOf) => allowedPart(input, order, drains.runSpec, allowedOf);
+  let last: Part = { slots };
+  for (const order of ordersByPreference(input, slots, budgets, drains, fitted)) {
+    if (!order.awaits) return order;
+    last = order;
+  }
+  return orWhole(last, budgets, fitted);
+}
+
+/**
+ * The run takes the first of these orders that can begin now, or else waits for the last one. Each order costs checks, so
+ * it is computed only when the earlier ones have failed.
+ */
+function* ordersByPreference(
+  input: RepairInput,
+  slots: readonly RunSlot[],
+  budgets: PoolBudgets,
+  { draining, isDue }: Drains,
+  fitted: Fit,
+): Generator<Part> {
   const alone: Allowance = (sets) => budgets.allowedOf(sets, REASON);
   const beside: Allowance = (sets) => budgets.allowedOf(sets, REASON, draining);
   const goesOn = (move: Move): boolean => draining.includes(move.from) && isDue(move);
   const planned = fitted(slots, beside);
-  const filled = planned.awaits ? planned : fitted(withIdleNodes(input, planned.slots, goesOn), beside);
-  if (!filled.awaits && filled.slots[0].moves.some(goesOn)) return filled;
-  const reordered = withEarliest(input, slots, goesOn);
-  const begunFirst = reordered && fitted(reordered, alone);
-  if (begunFirst && !begunFirst.awaits) return begunFirst;
-  if (!planned.awaits) return planned;
-  if (begunFirst || draining.length === 0) return orWhole(begunFirst ?? planned, budgets, fitted);
-  // A node that is leaving gives its share back, so only that share is borrowed if it is enough.
+
+  // 1. The planned slot, with further moves from the half-drained nodes. It finishes those without delaying the plan.
+  const filled = planned.awaits ? undefined : fitted(withIdleNodes(input, planned.slots, goesOn), beside);
+  if (filled?.slots[0].moves.some(goesOn)) yield filled;
+
+  // 2. A slot of the half-drained nodes alone, because each of them blocks a share of the budget until it is empty.
+  const begunFirst = withEarliest(input, slots, goesOn);
+  if (begunFirst) yield fitted(begunFirst, alone);
+  // If those nodes lack only budget, the run waits for it instead of exceeding it.
+  if (begunFirst && planned.awaits) return;
+
+  // 3. The planned slot, within the share that the half-drained nodes leave.
+  yield planned;
+  if (draining.length === 0) return;
+
+  // 4. The planned slot on the share of nodes that are leaving, because that excess ends when they have gone.
   const borrowing = fitted(slots, (sets) => {
     const soon = new Set(budgets.settled.allowedOf(sets, REASON, draining));
     return alone(sets.filter(([node]) => soon.has(node)));
   });
-  const beyond = borrowing.awaits ? fitted(slots, alone) : borrowing;
-  return beyond.awaits
-    ? orWhole(beyond, budgets, fitted)
-    : { ...beyond, ...overrunOf(beyond, draining, budgets) };
+  yield withOverrun(borrowing, draining, budgets);
+
+  // 5. The planned slot without regard to the half-drained nodes, because their pods may be waiting for this very slot.
+  yield withOverrun(fitted(slots, alone), draining, budgets);
 }
 
 /** A slot that cannot be split now waits for as much as the whole budgets allow. If that is too little, it names its tie. */
-function orWhole(
-  part: Part,
-  { whole }: PoolBudgets,
-  fitted: (order: readonly RunSlot[], allowedOf: Allowance) => Part,
-): Regrouped {
+function orWhole(part: Part, { whole }: PoolBudgets, fitted: Fit): Regrouped {
   if (part.awaits !== 'whole') return part;
   const { slots, awaits, tied = [] } = fitted(part.slots, (sets) => whole.allowedOf(sets, REASON));
   const excesses = awaits ? [...whole.excesses(sourcesOf(slots[0].moves), REASON).values()] : [];
@@ -77,17 +102,16 @@ function orWhole(
   return { slots, awaits: 'whole', tie: { wholeBudget: excess.allowed, why } };
 }
 
-function overrunOf(
-  { slots }: Part,
-  draining: readonly string[],
-  budgets: PoolBudgets,
-): Pick<Regrouped, 'overrun'> {
-  const sources = sourcesOf(slots[0].moves);
+/** Adds a line for the log if the slot begins nodes beyond the budget. */
+function withOverrun(part: Part, draining: readonly string[], budgets: PoolBudgets): Part {
+  if (part.awaits) return part;
+  const sources = sourcesOf(part.slots[0].moves);
   const excesses = budgets.excesses([...draining, ...sources], REASON);
   const added = [...sources].filter((node) => excesses.has(node) && !draining.includes(node));
-  if (added.length === 0) return {};
+  if (added.length === 0) return part;
   const waiting = someOf(draining.filter((node) => excesses.has(node)));
   return {
+    ...part,
     overrun: `Beginning ${someOf(added)} while the pods on ${waiting} cannot move yet, although ${excesses.get(added[0])?.why}`,
   };
 }
@@ -95,7 +119,7 @@ function overrunOf(
 /** Chooses the nodes of as many of the sets as may be drained at once. */
 type Allowance = (sets: readonly string[][]) => string[];
 
-interface Part extends Pick<Regrouped, 'slots' | 'awaits'> {
+interface Part extends Pick<Regrouped, 'slots' | 'awaits' | 'overrun'> {
   /** The moves that keep the slot from being split. */
   readonly tied?: readonly Move[];
 }
