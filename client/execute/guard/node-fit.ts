@@ -2,7 +2,7 @@
  * A subset of the scheduler's filters, for one live pod and node: node state, taints, selectors, capacity and
  * host ports.
  */
-import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { Node, PersistentVolume, Pod } from 'kubernetes-types/core/v1';
 import { NO_AMOUNTS, ONE, plus } from '../../../src/kubernetes/input/amounts.ts';
 import type { Known } from '../../../src/kubernetes/input/kinds.ts';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
@@ -129,7 +129,10 @@ export function nodeOf(node: Node): ClusterNode {
 }
 
 /** Wraps an object for the snapshot readers. The API server has validated it, so their errors are ignored. */
-function forReader<T extends Node | Pod>(kind: 'Node' | 'Pod', object: T): Known<T> {
+export function forReader<T extends Node | Pod | PersistentVolume>(
+  kind: 'Node' | 'Pod' | 'PersistentVolume',
+  object: T,
+): Known<T> {
   const { name = '', namespace = '', uid } = object.metadata ?? {};
   const origin = { title: `${kind} ${name}`, errors: new ErrorList(), faulty: new Set<string>() };
   const key = kind === 'Pod' ? `${namespace}/${name}` : name;

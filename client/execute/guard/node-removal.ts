@@ -69,7 +69,7 @@ export class NodeGuard {
   async #retention(node: Node, pods: readonly Pod[]): Promise<string | undefined> {
     const storage = await this.#readStorage().catch(throwUnless(403));
     if (storage === undefined)
-      return 'without the permission to list volumes, Restow cannot tell if it holds data';
+      return 'without the permission to list persistentvolumes and daemonsets, Restow cannot tell if it holds data';
     const own = [{ ...node, kind: 'Node' }, ...pods.map((pod) => ({ ...pod, kind: 'Pod' }))];
     const objects = [...own.map((each) => ({ ...each, apiVersion: 'v1' })), ...storage.objects.items];
     const [found] = retentions(read(collectedFrom(objects), {}, 'the cluster').snapshot).values();

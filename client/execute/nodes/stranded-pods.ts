@@ -10,7 +10,7 @@ import { podKey } from '../../../src/rules/pod-key.ts';
 import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
-import { readSurroundings, surroundingsIn } from '../guard/domain-fit.ts';
+import { readSurroundings, surroundingsIn, unknownRules } from '../guard/domain-fit.ts';
 import { podsOf } from '../guard/node-fit.ts';
 import { boundTo, unplacedPods } from '../guard/trial-placement.ts';
 import type { Journal } from '../journal/journal.ts';
@@ -18,15 +18,15 @@ import { unfitReason } from '../observe/nodes.ts';
 import { isLive, nameOf } from '../observe/pods.ts';
 import { isOnFailedNode, readyNodes } from '../observe/serving.ts';
 import { approvalOf } from '../plan/approval.ts';
-import { isStarved, uncordoned } from './retention.ts';
+import { isStarved, uncordoned, unknownRuleReason } from './retention.ts';
 
 type Context = Pick<RunContext, 'kube' | 'journal' | 'say'>;
 
 /** Each trial places all stranded pods. The nodes that are undecided after this many stay. */
 const MAX_TRIALS = 24;
 
-/** The failed nodes for which a run has said that it relies on an autoscaler. */
-const announced = new WeakMap<Journal, string>();
+/** The lines that a run has logged about failed nodes. */
+const announced = new WeakMap<Journal, Set<string>>();
 
 /**
  * @param leaving the nodes that the run is about to close or remove. Those named for a drain never stay.
@@ -49,19 +49,30 @@ export async function keptForStranded(
   const waiting = [...stranded, ...pods.filter((pod) => isStarved(pod, 0))];
   const around = known ? surroundingsIn(known) : { ...(await readSurroundings(kube, waiting)), nodes, pods };
   const ready = readyNodes(nodes);
-  const kept = new Set(leaving).intersection(ready).difference(new Set(required));
-  const unplacedWith = (staying: ReadonlySet<string>): Pod[] => {
-    const open = nodes.flatMap((node) => {
+  const candidates = new Set(leaving).intersection(ready).difference(new Set(required));
+  const unknown = unknownRules(waiting, around);
+  // No trial can show that these nodes are spare, so they stay in all trials.
+  const inDoubt = new Map(
+    nodes.flatMap((node) => {
       const { name = '' } = node.metadata ?? {};
-      if (staying.has(name)) return uncordoned(node);
-      return leaving.includes(name) || unfitReason(node) ? [] : node;
+      const doubt = candidates.has(name) && unknownRuleReason(unknown, node);
+      return doubt ? [[name, doubt] as const] : [];
+    }),
+  );
+  const kept = candidates.difference(inDoubt);
+  const unplacedWith = (tried: ReadonlySet<string>): Pod[] => {
+    const stays = (name = ''): boolean => tried.has(name) || inDoubt.has(name);
+    const all = nodes.map((node) => (stays(node.metadata?.name) ? uncordoned(node) : node));
+    const open = all.filter((node) => {
+      const { name = '' } = node.metadata ?? {};
+      return stays(name) || !(leaving.includes(name) || unfitReason(node));
     });
-    const made = moves.filter(({ from }) => !staying.has(from));
-    return unplacedPods(waiting, open, { ...around, pods: afterMoves(pods, made, ready) }, room);
+    const made = moves.filter(({ from }) => !stays(from));
+    return unplacedPods(waiting, open, { ...around, nodes: all, pods: afterMoves(pods, made, ready) }, room);
   };
   const unplaced = unplacedWith(new Set());
   const hopeless = unplaced.length > 0 ? unplacedWith(kept) : [];
-  if (unplaced.length <= hopeless.length) return new Map();
+  if (unplaced.length <= hopeless.length) return inDoubt;
   // Sets of nodes are released at once, and halved if that leaves more pods without a place.
   const sets = [[...kept]];
   for (const names of sets.values().take(MAX_TRIALS))
@@ -69,15 +80,12 @@ export async function keptForStranded(
       for (const name of names) kept.delete(name);
     else if (names.length > 1) sets.push(names.slice(0, names.length >> 1), names.slice(names.length >> 1));
   const why = `pods on failed nodes (${nodesText(stranded)}) need its room`;
-  return new Map(Array.from(kept, (name) => [name, why]));
+  return new Map([...inDoubt, ...Array.from(kept, (name) => [name, why] as const)]);
 }
 
 /** The pods of failed nodes that will get a successor, unless an autoscaler adds a node for it. */
-async function strandedPods(
-  { kube, journal, say }: Context,
-  nodes: readonly Node[],
-  pods: readonly Pod[],
-): Promise<Pod[]> {
+async function strandedPods(context: Context, nodes: readonly Node[], pods: readonly Pod[]): Promise<Pod[]> {
+  const { kube, journal } = context;
   const ready = readyNodes(nodes);
   const { ignorePriorityBelow = -Infinity } = journal.runSpec.options;
   const lost = pods.filter(
@@ -86,16 +94,26 @@ async function strandedPods(
       podsOf(pod).some((each) => awaitsSuccessor(each) && each.priority >= ignorePriorityBelow),
   );
   if (lost.length === 0) return [];
-  const growing = new Set(
-    nodesOfGrowingGroups(await collectNodeGroups(kube, () => undefined), readNodes(nodes)),
-  );
+  const refusals: string[] = [];
+  const groups = await collectNodeGroups(kube, (text) => refusals.push(text));
+  for (const text of refusals) sayOnce(context, `Warning: ${text}`);
+  // A group that may not be read may be at its limit.
+  const growing = new Set(refusals.length > 0 ? [] : nodesOfGrowingGroups(groups, readNodes(nodes)));
   const { replaced = [], stranded = [] } = Object.groupBy(lost, ({ spec }) =>
     growing.has(spec?.nodeName ?? '') ? 'replaced' : 'stranded',
   );
-  if (replaced.length > 0 && announced.get(journal) !== nodesText(replaced))
-    say(`Not Ready: ${nodesText(replaced)}. An autoscaler can replace that room, so the run goes on`);
-  announced.set(journal, nodesText(replaced));
+  if (replaced.length > 0)
+    sayOnce(
+      context,
+      `Not Ready: ${nodesText(replaced)}. An autoscaler can replace that room, so the run goes on`,
+    );
   return stranded;
+}
+
+function sayOnce({ journal, say }: Context, line: string): void {
+  const lines = announced.get(journal) ?? new Set();
+  if (!lines.has(line)) say(line);
+  announced.set(journal, lines.add(line));
 }
 
 function nodesText(pods: readonly Pod[]): string {
