@@ -4,6 +4,10 @@ import { Failure } from '../terminal/failure.ts';
 import { UsageError } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
+/** `doctor` does not know the two optional roles, because most users need neither. */
+const PERMISSIONS_HINT =
+  '`kubectl restow doctor` lists the missing permissions. `--emptied karpenter` also needs `install --delete-nodes`, and `--open karpenter` needs `install --open-nodes`.';
+
 /** A command of `kubectl restow`. */
 export interface Command {
   /** One line for the list of commands. */
@@ -40,7 +44,7 @@ export async function runCommand(
       return error instanceof Failure ? error.exitCode : 2;
     }
     if (error instanceof ApiError) {
-      const more = error.status === 403 ? '\n`kubectl restow doctor` lists the missing permissions.' : '';
+      const more = error.status === 403 ? `\n${PERMISSIONS_HINT}` : '';
       terminal.say(`error: ${error.message}${more}`);
       return 1;
     }

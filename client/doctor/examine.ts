@@ -10,9 +10,11 @@ import type { GivenPrices } from '../cluster/prices-file.ts';
 import { type ClusterState, read } from '../cluster/source.ts';
 import { gateApi } from '../execute/act/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
-import { isSweeperAlive, sweptNamespaces } from '../execute/journal/sweeper-lease.ts';
+import { covers, isSweeperAlive, sweptNamespaces } from '../execute/journal/sweeper-lease.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import { hasPolicies } from '../install/apply.ts';
+import { outdatedRoles } from './outdated-roles.ts';
+import { offProtections } from './protections.ts';
 import { tryMoves } from './refused-writes.ts';
 import { deniedRights, isAllowed, type Right } from './rights.ts';
 import type { Server } from './server.ts';
@@ -29,7 +31,8 @@ export async function examine(
     verb: 'get',
     namespace: NAMESPACE,
   });
-  const denied = await deniedRights(kube, seesLeases ? await sweptNamespaces(kube) : undefined);
+  const scope = seesLeases ? await sweptNamespaces(kube) : ['*'];
+  const denied = await deniedRights(kube, scope);
   const may = (verb: string, resource: string) =>
     !denied.some((right) => right.verb === verb && right.resource === resource && right.name === undefined);
   const isPlanner = !denied.some(({ role }) => role === 'restow-planner');
@@ -48,6 +51,10 @@ export async function examine(
     isSweeperAlive: may('get', 'leases') ? await isSweeperAlive(kube) : undefined,
     run: may('get', 'configmaps') ? (await Journal.read(kube))?.progress.run : undefined,
     webhooks: cluster && mayDiagnose(denied) ? await webhooksOf(kube, cluster) : undefined,
+    roleFindings: [
+      ...(await offProtections(kube, cluster, (namespace) => covers(scope, namespace))),
+      ...(await outdatedRoles(kube)),
+    ],
   };
   // Missing permissions and dead webhooks have findings of their own.
   const mayWrite =

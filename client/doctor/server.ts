@@ -20,12 +20,15 @@ export interface Server {
   readonly webhooks: readonly ConfiguredWebhook[] | undefined;
   /** What dry runs of a move of each workload have shown. */
   readonly rejections?: readonly Rejection[] | undefined;
+  /** Protections that are off, and roles of an earlier version. */
+  readonly roleFindings?: readonly Finding[];
 }
 
 /** Problems that do not depend on the workloads. */
 export function findingsOfServer(server: Server): Finding[] {
   return [
     ...missingRights(server.denied),
+    ...(server.roleFindings ?? []),
     ...oldVersion(server),
     ...notInstalled(server),
     ...withoutPolicy(server),
