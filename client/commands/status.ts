@@ -7,7 +7,7 @@ import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { shieldedNodes } from '../execute/nodes/shield.ts';
 import { leftBehind, leftBehindLines } from '../execute/status/left-behind.ts';
-import { reportOf, reportText, shieldText } from '../execute/status/report.ts';
+import { reportOf, reportText, shieldLine } from '../execute/status/report.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
 import type { Command } from './command.ts';
@@ -30,7 +30,8 @@ ${OUTPUT_HELP}`,
     const agentText = agent ? `\n${statusText(agent, kube.now)}` : 'No agent has reported in this cluster\n';
     const shielded = (await shieldedNodes(kube).catch(throwUnless(403))) ?? [];
     const more = { ...(shielded.length > 0 && { shielded }), ...(agent && { agent }) };
-    const moreText = shielded.length > 0 ? `${shieldText(shielded)}\n${agentText}` : agentText;
+    const moreText =
+      shielded.length > 0 ? `${await shieldLine(kube, shielded, journal)}\n${agentText}` : agentText;
     if (journal === undefined) {
       terminal.out(format(more, () => `No run in progress\n${moreText}`));
       return 0;
