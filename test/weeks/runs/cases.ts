@@ -26,6 +26,19 @@ function seeded(name: string, seed: number, said: RegExp, draw = drawBasicRun): 
 
 export const CASES: readonly Case[] = [
   seeded(
+    'the deletion of a surplus pod from an excluded node is no move',
+    700436,
+    /feed-p19 is on y/,
+    drawRun,
+  ),
+  seeded(
+    'a gated pod whose target and old node are cordoned may land on a broken node',
+    1451085,
+    /db-0 did not become Ready on y, and is on x/,
+    drawRun,
+  ),
+  seeded('so may one whose target is full', 1441089, /pg-0 did not become Ready on y, and is on x/, drawRun),
+  seeded(
     'the pods that an undone batch has moved are soaked',
     1440035,
     /Undid the moves[^\n]*\nSoaking slot 2/,

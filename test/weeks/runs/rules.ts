@@ -22,9 +22,23 @@ function sum(values: readonly number[]): number {
 export function touched(history: History, drawn: Drawn): { app: string; node: string; isMove: boolean }[] {
   const forward = history.before(history.all('run').find(({ isBack }) => isBack));
   const steered = new Set(forward.all('placed').flatMap(({ uid, isSteered }) => (isSteered ? uid : [])));
+  // A pod that a ReplicaSet has added during the batch is surplus, so its deletion moves nothing.
+  const isSurplus = (stop: Entry<'stop'>): boolean =>
+    kindOf(drawn, stop.app) === 'Deployment' &&
+    !stop.isNeeded &&
+    forward.before(stop).has('batch') &&
+    forward
+      .before(stop)
+      .since('batch')
+      .all('placed')
+      .some(({ uid }) => uid === stop.uid);
   return forward
     .all('adopted', 'stop')
-    .filter((each) => each.is === 'adopted' || (!each.isCopy && each.hasStarted && !steered.has(each.uid)))
+    .filter(
+      (each) =>
+        each.is === 'adopted' ||
+        (!each.isCopy && each.hasStarted && !steered.has(each.uid) && !isSurplus(each)),
+    )
     .map((each) => ({
       ...each,
       isMove:
