@@ -1,7 +1,6 @@
 /** Fixed cases in which a mark, a name or an old reading suggests that something may be destroyed. */
 import assert from 'node:assert/strict';
 import type { Deployment } from 'kubernetes-types/apps/v1';
-import { ApiError } from '../../../client/cluster/api-error.ts';
 import { abort } from '../../../client/commands/abort.ts';
 import { apply } from '../../../client/commands/apply.ts';
 import { commit } from '../../../client/commands/commit.ts';
@@ -30,7 +29,7 @@ const DATABASE: Apps = { db: ['a', 1000, { ...STORE, hasClaim: 'regional' }], ..
 const EVICT = ['a', '--yes', '--evict-rest'];
 
 /** The plan replaces a with the new node n. */
-function growing(name: string, play: (scene: Scene, cloud: Cloud) => Promise<void>): Story {
+export function growing(name: string, play: (scene: Scene, cloud: Cloud) => Promise<void>): Story {
   const laidOut = story(
     name,
     { a: [5, 0, LISTED], b: [1, 0, LISTED] },
@@ -116,13 +115,11 @@ const NEW_NODES: readonly Story[] = [
         const client = new Client(site, apply, scene.file, '--yes', '--open', 'karpenter');
         await site.until(/is Ready as n/);
         await client.kill();
-        site.store.intercept = (_, path) => {
-          if (!mayList && path.includes('/persistentvolumes'))
-            throw new ApiError(403, 'Forbidden', 'forbidden');
-        };
+        if (!mayList) site.store.roles.withheld.add('list persistentvolumes');
         await site.until(/^Cleaned up the abandoned run/);
         assert.deepEqual([cloud.destroyed, site.cordoned], [mayList ? ['n'] : [], '']);
-        site.store.intercept = () => undefined;
+        if (!mayList) scene.assertSaid(/n stays: without the permission to list persistentvolumes/);
+        site.store.roles.withheld.clear();
         assert.deepEqual([await scene.run(abort), cloud.destroyed], [0, ['n']]);
       },
     ),

@@ -200,7 +200,7 @@ export const ENDINGS: readonly Story[] = [
       while (await orders.isUnderWay()) await orders.next(new AbortController().signal);
       return 0;
     };
-    await site.run({ ...abort, run });
+    await site.run({ ...abort, run: (...args) => site.store.roles.asAgent(config, () => run(...args)) });
     scene.assertSaid(/Rolling back: 2 moves.*Plan automatic failed: .*the rule latency/);
     assert.deepEqual([scene.at('web'), scene.at('api'), site.hasRun, site.cordoned], ['aa', 'a', false, '']);
   }),

@@ -110,7 +110,7 @@ async function applyApproved(scene: Scene, policy: object, renew = async () => {
     while ((await orders.next(new AbortController().signal)) !== 'ended') await sleep(1000);
     return 0;
   };
-  await site.run({ ...abort, run });
+  await site.run({ ...abort, run: (...args) => site.store.roles.asAgent(config, () => run(...args)) });
 }
 
 const UNDOS: Record<string, (scene: Scene) => Promise<unknown>> = {

@@ -142,7 +142,8 @@ export const WAITS: readonly Story[] = [
         if (method === 'POST' && path.includes('/pods'))
           throw new ApiError(500, 'InternalError', 'failed calling webhook "policy"');
       };
-      assert.equal(await new Client(scene.site, drain, 'a', '--yes', '--evict-rest').end(25), 0);
+      // The dry runs wait 15 seconds in all. The two searches for lost pods, which only warn, take 10 each.
+      assert.equal(await new Client(scene.site, drain, 'a', '--yes', '--evict-rest').end(40), 0);
       assert.deepEqual([scene.site.count(/^Evicted/), scene.site.count(/Lost/)], [10, 0]);
     },
   ),

@@ -1,0 +1,312 @@
+/** Fixed cases that depend on what the roles allow, or on a rule that Restow cannot check. */
+import assert from 'node:assert/strict';
+import { abort } from '../../../client/commands/abort.ts';
+import { apply } from '../../../client/commands/apply.ts';
+import { resume } from '../../../client/commands/resume.ts';
+import { Cloud, REMOVE } from '../acts/cloud.ts';
+import { growing } from '../acts/stories.ts';
+import { clock } from '../agent.ts';
+import { isUp, nameOf } from '../cluster.ts';
+import { PLAN_ENDED, type Story } from '../marks/site.ts';
+import { DELETION_COST } from '../ordinary/objects.ts';
+import { ZONES } from '../ordinary/placement.ts';
+import {
+  type Apps,
+  LIMITED,
+  type Nodes,
+  PINNED,
+  type Scene,
+  SHOP,
+  story,
+  THREE,
+  ZONED,
+} from '../rules/scene.ts';
+import { Client } from './client.ts';
+
+const ZONE = 'topology.kubernetes.io/zone';
+const LOG: Apps = { log: ['bc', 100, PINNED] };
+const WITH_VOLUME = { kind: 'StatefulSet', hasClaim: true } as const;
+
+/** The plan empties c and a. In the zone of d, only a has room for a pod of d. */
+const ZONAL: Nodes = { a: [5, 1], c: [5, 0], d: [1, 1], e: [1, 1], x: [1, 0], y: [1, 2] };
+const OTHERS: Apps = { api: ['c'], cart: ['a'], full: ['de', 6500, PINNED], log: ['exy', 1000, PINNED] };
+
+function editPods(scene: Scene, spec: object): void {
+  for (const pod of scene.site.podsOf('db')) scene.editPod(pod, spec);
+}
+
+function near(app: string, more: object): object {
+  const term = { topologyKey: ZONE, labelSelector: { matchLabels: { app } }, ...more };
+  return { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+}
+
+interface Stranded {
+  readonly apps: Apps;
+  /** Called as d fails. */
+  readonly prepare?: (scene: Scene) => void;
+  readonly said?: RegExp;
+}
+
+/** The model puts the volume of db-0 into the zone of d. */
+const STRANDED: Record<string, Stranded> = {
+  'a zonal volume': { apps: { db: ['d', 1000, WITH_VOLUME] } },
+  'a volume whose zone is only a label': {
+    apps: { db: ['d', 1000, WITH_VOLUME] },
+    prepare({ site: { store } }) {
+      for (const volume of store.all('persistentvolumes'))
+        store.put({
+          ...volume,
+          metadata: { ...volume.metadata, labels: { [ZONE]: ZONES[1] } },
+          spec: { nfs: {} },
+        });
+    },
+  },
+  'a spread that honors taints': {
+    apps: { db: ['dxy', 1000, { spread: 'DoNotSchedule' }] },
+    prepare(scene) {
+      const [spread] = scene.site.podsOf('db')[0].spec?.topologySpreadConstraints ?? [];
+      editPods(scene, { topologySpreadConstraints: [{ ...spread, nodeTaintsPolicy: 'Honor' }] });
+    },
+  },
+  'an affinity across namespaces': {
+    apps: { db: ['d'] },
+    prepare: (scene) =>
+      editPods(scene, { affinity: { podAffinity: near('full', { namespaceSelector: {} }) } }),
+    said: /a stays: shop\/db-\S+ may need it, and Restow cannot check its pod affinity across namespaces/,
+  },
+};
+
+const FAILED_NODES: readonly Story[] = Object.entries(STRANDED).map(([what, { apps, prepare, said }]) =>
+  story(
+    `apply keeps the only node for a failed node's pod with ${what}`,
+    ZONAL,
+    { ...apps, ...OTHERS },
+    async (scene) => {
+      const { site } = scene;
+      const cloud = new Cloud(site);
+      await scene.plan();
+      cloud.onDestroy = () => {
+        prepare?.(scene);
+        site.cluster.fail('d');
+      };
+      assert.deepEqual(
+        [await scene.apply('--emptied', REMOVE), cloud.destroyed, site.cordoned],
+        [1, ['c'], ''],
+      );
+      scene.assertSaid(said ?? /a stays: pods on failed nodes \(d\) need its room/);
+      await site.wait(8);
+      // A StatefulSet replaces the pod of a dead machine only once a person has deleted it by force.
+      site.cluster.down.delete('d');
+      for (const pod of site.store.podsOn('d')) site.store.remove(pod);
+      await site.until(() => site.podsOf('db').every(isUp));
+    },
+  ),
+);
+
+function takeFromKarpenter({ site }: Scene, name: string): void {
+  const node = site.cluster.nodes.find((each) => nameOf(each) === name) ?? assert.fail();
+  const labels = Object.entries(node.metadata?.labels ?? {}).filter(
+    ([key]) => !key.startsWith('karpenter.sh/'),
+  );
+  site.store.put({
+    ...node,
+    metadata: { ...node.metadata, labels: Object.fromEntries(labels), finalizers: [] },
+  });
+}
+
+/** What the sweeper says of the unused node n, by the right that it lacks. */
+const UNUSED_NODE = {
+  nothing: /n stays: pods on failed nodes \(d\) need its room/,
+  'list persistentvolumeclaims':
+    /n stays: shop\/db-0 may need it, and Restow lacks the permission to list persistentvolumeclaims/,
+  'list daemonsets': /n stays: without the permission to list persistentvolumes and daemonsets/,
+  'list nodepools': /no permission to read \S+nodepools.* n stays: pods on failed nodes/,
+};
+
+const SWEPT_NODES: readonly Story[] = Object.entries(UNUSED_NODE).map(([right, said]) =>
+  growing(
+    `a sweeper that lacks ${right} keeps the new node that a failed node's database needs`,
+    async (scene, cloud) => {
+      const { site } = scene;
+      const client = new Client(site, apply, scene.file, '--yes', '--open', 'karpenter');
+      await site.until(/is Ready as n/);
+      await client.kill();
+      site.sweeper = 'none';
+      site.edit('n', { metadata: { labels: { [ZONE]: ZONES[1] } } });
+      scene.addNode('d', [1, 1]);
+      if (right !== 'list nodepools') takeFromKarpenter(scene, 'd');
+      await scene.start('db', 'd', 200, WITH_VOLUME);
+      site.cluster.fail('d');
+      await site.wait(1);
+      site.sweeper = 'standby';
+      site.store.roles.withheld.add(right);
+      await site.until(/^Cleaned up the abandoned run/);
+      scene.assertSaid(said);
+      assert.deepEqual([cloud.destroyed, site.cordoned], [[], '']);
+    },
+  ),
+);
+
+const ROLLOUTS: readonly Story[] = ['nothing', 'get replicasets'].map((right) =>
+  story(
+    `an agent without adopt that lacks ${right} restarts the pods of an Argo Rollout`,
+    THREE,
+    { web: ['aa', 1000, { isRollout: true }], ...LOG },
+    async (scene) => {
+      const { site } = scene;
+      site.store.roles.withheld.add(right);
+      await site.startAgent({}, { adopt: false, allowRecreate: true, reserve: 'none' });
+      await site.until(PLAN_ENDED);
+      scene.assertSaid(/no permission to create pods in shop: no dry run.* Slot 1 .*Plan automatic applied/);
+      assert.deepEqual([site.inUse, site.muted, site.podsOf('web').filter(isUp).length], ['bc', '', 2]);
+    },
+  ),
+);
+
+/** An Ingress sends to the only pod of web, which has no readiness gate. */
+function behindBalancer(name: string, play: (scene: Scene, overlapS: () => number) => Promise<void>): Story {
+  return story(name, THREE, { web: ['a'], ...LOG }, async (scene) => {
+    const { site } = scene;
+    const metadata = { name: 'web', namespace: 'shop' };
+    site.store.put({ apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: { app: 'web' } } });
+    site.store.put({
+      apiVersion: 'elbv2.k8s.aws/v1beta1',
+      kind: 'TargetGroupBinding',
+      metadata,
+      spec: { targetType: 'ip', serviceRef: { name: 'web', port: 80 } },
+    });
+    let bothReadyAt = Infinity;
+    let removedAt = 0;
+    site.watch = () => {
+      if (site.podsOf('web').filter(isUp).length > 1) bothReadyAt = Math.min(bothReadyAt, clock.now);
+    };
+    site.cluster.onRemoval = () => {
+      removedAt = clock.now;
+    };
+    await play(scene, () => (removedAt - bothReadyAt) / 1000);
+  });
+}
+
+const NO_BINDINGS =
+  /^Warning: no permission to list targetgroupbindings.elbv2.k8s.aws: .*awsLoadBalancers.enabled=true/;
+const NO_EVENTS = /^Warning: no permission to list events in shop: .*podEvents.enabled=true/;
+
+/** @returns whether the run has succeeded */
+const CLIENTS: Record<string, (scene: Scene) => Promise<boolean>> = {
+  async apply(scene) {
+    await scene.plan('--allow-recreate');
+    scene.site.confirm = async () => scene.site.lines.push('Slot 1 begins after this prompt') > 0;
+    return (await scene.run(apply, scene.file)) === 0;
+  },
+  async 'the agent'({ site }) {
+    await site.startAgent({}, { allowRecreate: true, reserve: 'none' });
+    await site.until(PLAN_ENDED);
+    return site.count(/^Plan automatic applied/) === 1;
+  },
+};
+
+function assertWarnsFirst({ site }: Scene, warning: RegExp): void {
+  assert.equal(site.count(warning), 1);
+  assert.match(site.lines.find((line) => warning.test(line) || line.startsWith('Slot 1')) ?? '', warning);
+}
+
+const PROTECTIONS: readonly Story[] = Object.entries(CLIENTS).flatMap(([client, run]) => [
+  behindBalancer(`${client} waits for an AWS load balancer`, async (scene, overlapS) => {
+    assert.deepEqual([await run(scene), scene.site.count(/no permission/)], [true, 0]);
+    assert.ok(overlapS() >= 180, `the original stopped after ${overlapS()} s`);
+  }),
+  behindBalancer(`${client} announces that it cannot see AWS load balancers`, async (scene) => {
+    scene.site.store.roles.withheld.add('list targetgroupbindings');
+    assert.ok(await run(scene));
+    assertWarnsFirst(scene, NO_BINDINGS);
+  }),
+  story(
+    `${client} announces that it cannot see Events`,
+    THREE,
+    { db: ['a', 1000, { kind: 'StatefulSet' }], ...LOG },
+    async (scene) => {
+      scene.site.store.roles.withheld.add('list events');
+      assert.ok(await run(scene));
+      assertWarnsFirst(scene, NO_EVENTS);
+    },
+  ),
+  story(
+    `${client} announces no protection that its run has no use for`,
+    THREE,
+    { web: ['a'], ...LOG },
+    async (scene) => {
+      scene.site.store.roles.withheld.add('list events').add('list targetgroupbindings');
+      assert.deepEqual([await run(scene), scene.site.count(/no permission/)], [true, 0]);
+    },
+  ),
+]);
+
+/** Kills a run that moves web from a, and dns from d. The sweeper covers only the namespace of web. */
+async function abandon(scene: Scene, startS: number, isDue: () => unknown): Promise<void> {
+  const { site } = scene;
+  site.store.roles.sweptNamespaces = ['shop'];
+  site.sweeper = 'elected';
+  await site.wait(1);
+  site.cluster.startMsOf = () => 1000 * startS;
+  await scene.plan('--nodes-per-slot 2');
+  const client = new Client(site, apply, scene.file, '--yes');
+  await site.until(isDue);
+  await client.kill();
+  assert.match(
+    await site.agent.status(),
+    /except on emptied nodes and on those whose pods are moving in other/,
+  );
+  await site.until(/^Cleaned up the abandoned run/);
+  await site.wait(30);
+}
+
+const TWO_NAMESPACES: Apps = { web: ['a'], dns: ['d', 1000, { namespace: 'other' }], ...LOG };
+
+const SCOPED_SWEEPER: readonly Story[] = Object.entries({ abort, resume }).map(([name, command]) =>
+  story(
+    `a sweeper for one namespace undoes its moves, and leaves the others to ${name}`,
+    { ...THREE, d: [5] },
+    TWO_NAMESPACES,
+    async (scene) => {
+      const { site } = scene;
+      await abandon(
+        scene,
+        60,
+        () =>
+          site.podsOf('dns').length > 1 &&
+          site.podsOf('dns').some(({ metadata }) => metadata?.annotations?.[DELETION_COST]),
+      );
+      assert.deepEqual(
+        [scene.at('web'), site.podsOf('dns').length, site.cordoned, site.muted],
+        ['a', 2, '', 'd'],
+      );
+      assert.deepEqual([site.exposed, site.count(/^Cleaned up/)], [[], 1]);
+      const status = await site.agent.status();
+      assert.match(status, /But the moves in other are not undone.*no controller.*other\/dns-/s);
+      assert.match(status, /Shielded from autoscalers: d\. The sweeper has left these shields/);
+      assert.equal(await scene.run(command, '--yes'), 0);
+      assert.deepEqual(
+        [site.inUse, site.podsOf('dns').length, site.muted],
+        [name === 'abort' ? 'abcd' : 'bc', 1, ''],
+      );
+    },
+  ),
+);
+
+export const PERMISSIONS: readonly Story[] = [
+  ...FAILED_NODES,
+  ...SWEPT_NODES,
+  ...ROLLOUTS,
+  ...PROTECTIONS,
+  ...SCOPED_SWEEPER,
+  story('the sweeper cleans up a run with limits on calls within its role', ZONED, SHOP, async (scene) => {
+    const { site } = scene;
+    await scene.plan('--network', LIMITED);
+    const client = new Client(site, apply, scene.file, '--yes');
+    await site.until(() => site.podsOf('web').length > 1);
+    await client.kill();
+    await site.until(/^Cleaned up the abandoned run/);
+    await site.wait(1);
+    assert.deepEqual([scene.at('web'), site.count(/not checked/)], ['a', 0]);
+  }),
+];
