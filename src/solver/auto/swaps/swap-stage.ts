@@ -16,13 +16,11 @@ import { orderMoves } from '../packing/order.ts';
 import { Packing } from '../packing/packing.ts';
 import { sum } from '../selection/node-classes.ts';
 import { guidingAlpha, offer, type State } from '../state.ts';
-import { SWAPS } from '../tuning.ts';
+import { LOSSES, SWAPS } from '../tuning.ts';
 import { Fleets, type NodeSet } from './fleets.ts';
 import { Mending, PROMISING_MOVE_COST } from './mending.ts';
 import { Swaps } from './swaps.ts';
 
-/** The margin of a fleet, in its largest nodes. */
-const LOSSES = { first: 2.5, most: 4, onSuccess: 0.04, onFailure: 0.06 };
 /** Temperatures, as shares of the mean price of a node. */
 const HEAT = { far: 0.01, near: 0.05, acceptance: 0.05 };
 /**
@@ -84,8 +82,11 @@ class SwapSearch {
     this.#failures = new Map(state.swaps?.failures);
     this.#losses = state.swaps?.losses ?? (state.best.length > 0 ? LOSSES.most : LOSSES.first);
     if (!state.swaps && state.best.length > 0)
-      while (this.#losses > 1.3 && !this.#fleets.covers(packing.open.members, this.#losses + 0.2))
-        this.#losses -= 0.1;
+      while (
+        this.#losses > LOSSES.leastFirst &&
+        !this.#fleets.covers(packing.open.members, this.#losses + LOSSES.slack)
+      )
+        this.#losses -= LOSSES.step;
   }
 
   save(): void {
@@ -108,7 +109,7 @@ class SwapSearch {
     const allowance = HEAT.acceptance * nodePrice * random.exponential();
     const limit = packing.value + allowance;
     const change = fleets.costOf(fleet) - fleets.costOf(present);
-    if (change > -0.02 * nodePrice) this.#losses = Math.max(1, this.#losses - LOSSES.onSuccess);
+    if (change > -SWAPS.leastChange * nodePrice) this.#losses = Math.max(1, this.#losses - LOSSES.onSuccess);
     const evicted = replicas.home.filter(
       (home, i) => packing.node[i] !== home && packing.open.has(home),
     ).length;
@@ -145,7 +146,9 @@ class SwapSearch {
     const share = random.below(1000) / 1000;
     const losses = Math.max(
       1,
-      isFar && random.below(2) ? 1 + 2.5 * share : this.#losses + 0.8 * (share - 0.5),
+      isFar && random.below(2)
+        ? 1 + LOSSES.farRange * share
+        : this.#losses + LOSSES.nearRange * (share - 0.5),
     );
     if (isFar)
       return fleets.walk(
@@ -177,12 +180,16 @@ class SwapSearch {
       }))
       .sort((a, b) => b.room - a.room || a.node - b.node);
     const pull = new Float64Array(problem.nodes);
-    const strength = pick(random, [0.15, 0.4, 1.2]);
+    const strength = pick(random, SWAPS.pulls);
     const byLocation = Map.groupBy(emptiest, ({ node }) => problem.location[node]);
     for (const [{ node }] of byLocation.values().take(pick(random, [1, 3, 3, 3]))) pull[node] = strength;
     if ((yield* changeNodes(packing, opened, closed)).length > 0) return false;
     const isGentle = !isFar && fleet !== present && random.below(4) === 0;
-    return yield* this.#swaps.pack((isFar ? 2 : 0.6) * replicas.count, pull, isGentle ? 0 : 20);
+    return yield* this.#swaps.pack(
+      SWAPS.steps[isFar ? 'far' : 'near'] * replicas.count,
+      pull,
+      isGentle ? 0 : 20,
+    );
   }
 
   /** Whether the search goes on from the packing. A new best one must have slots and be safe, and is then offered. */
