@@ -32,7 +32,7 @@ export function immovableOf(workloads: readonly PlacedWorkload[]): Immovable[] {
         reason,
         ...(object !== undefined && { object }),
         ...(replicas.length < all.pods.length && { replicas }),
-        message: aboutReason(reason),
+        message: aboutReason(reason, [{ code: reason, subject: object }]),
       }));
   });
 }

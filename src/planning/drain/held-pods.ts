@@ -60,14 +60,11 @@ function pinsOf(replica: Replica, remedies: PodRemedies): Hold[] {
   // A Job's other pins end with it.
   if (codes.includes('job')) return [pinHold('job', undefined)];
   return codes.length > 0
-    ? codes.map((code) => pinHold(code, remedies.forPin(code, replica)))
+    ? codes.map((code) => pinHold(code, remedies.forPin(code, replica), replica.pins))
     : [{ cause: 'pinned', why: sentence(replica.movableReason ?? 'the snapshot pins it') }];
 }
 
-function pinHold(cause: ReasonCode, remedy: Remedy | undefined): Hold {
-  return {
-    cause,
-    remedy,
-    why: remedy ? aboutReason(cause) : `${aboutReason(cause)} ${sentence(remedyFor(cause))}`,
-  };
+function pinHold(cause: ReasonCode, remedy: Remedy | undefined, pins?: Replica['pins']): Hold {
+  const about = aboutReason(cause, pins);
+  return { cause, remedy, why: remedy ? about : `${about} ${sentence(remedyFor(cause))}` };
 }

@@ -1,5 +1,11 @@
 import { REMOVABLE } from '../../kubernetes/pins/annotations.ts';
-import { aboutReason, REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
+import {
+  aboutReason,
+  hasOnlyDeletedDisks,
+  REASON_CODES,
+  type ReasonCode,
+  remedyFor,
+} from '../../kubernetes/pins/reasons.ts';
 import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
 import { forbiddenRestarts, isReplicatedOnly, staysAsPrimary } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -39,6 +45,7 @@ const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {
   },
   'node-not-ready': { about: 'It is not Ready.', remedy: 'repair or delete the nodes' },
   'node-kept': { about: 'The node is protected.', remedy: 'remove the annotation that protects the node' },
+  'volume-deleted': { about: 'Its claim or volume has been deleted.' },
   pinned: { about: 'The snapshot pins it.', remedy: 'set movable to true' },
 };
 
@@ -118,6 +125,11 @@ export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
 
 function pinRemedy(cause: string, snapshot: Snapshot, workloads: Workload[]): string {
   if (cause === 'disruption-budget') return budgetRemedy(snapshot, workloads);
+  if (cause === 'volume-deleted') {
+    const pins = workloads.flatMap((workload) => replicasOf(workload).flatMap((each) => each.pins ?? []));
+    const danger = hasOnlyDeletedDisks(pins) ? 'the volume cannot attach again' : 'a restart may erase it';
+    return `move the data to a new claim, because ${danger}`;
+  }
   if (cause === 'owner-unknown' && snapshot.warnings?.some(({ code }) => code === 'partial-dump'))
     return `export the whole cluster with \`${DUMP_COMMAND}\``;
   return CAUSES[cause]?.remedy ?? remedyFor(cause as ReasonCode);

@@ -192,7 +192,7 @@ const PODS: readonly Story[] = [
         [await scene.run(drain, ...EVICT, '--force', '--allow-recreate'), scene.at('db')],
         [1, 'a'],
       );
-      scene.assertSaid(/db-0: Its claim or volume is being deleted/);
+      scene.assertSaid(/db-0: Its claim is being deleted/);
     },
   ),
   ...[['--allow-recreate'], []].map((flags) =>
