@@ -7,7 +7,7 @@ import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { CROSSES_BORDER, crossingWarnings, crossingWorkloads } from '../../src/model/scheduling/borders.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
-import type { PolicyPin } from '../../src/model/warnings/assumptions.ts';
+import type { LiftablePin, PolicyPin } from '../../src/model/warnings/assumptions.ts';
 import { heldPods } from '../../src/planning/drain/held-pods.ts';
 import { type Obstacle, obstaclesOf } from '../../src/planning/drain/obstacles.ts';
 import { proposedMoves } from '../../src/planning/drain/partial.ts';
@@ -39,14 +39,14 @@ const OF_EMPTY_DIRS: readonly PolicyPin[] = ['empty-dir', 'only-copy'];
  * @param read makes the request with further pins lifted
  */
 export async function drainRequest(
-  read: (unpin: readonly PolicyPin[]) => Promise<PlanRequest>,
+  read: (unpin: readonly LiftablePin[]) => Promise<PlanRequest>,
   { evictsRest, deletesEmptyDirs }: DrainPolicy,
 ): Promise<PlanRequest> {
   const given = await read([]);
   const nodes = evacuatedNodes(given.snapshot, given.options.evacuate);
   const pins = new Set(hostedPods(given.snapshot, nodes).flatMap(({ replica }) => pinCodesOf(replica)));
-  const lifted = [...OF_AUTOSCALERS, ...(deletesEmptyDirs ? OF_EMPTY_DIRS : [])].filter((code) =>
-    pins.has(code),
+  const lifted = [...OF_AUTOSCALERS, 'resized' as const, ...(deletesEmptyDirs ? OF_EMPTY_DIRS : [])].filter(
+    (code) => pins.has(code),
   );
   if (!evictsRest || lifted.length === 0) return given;
   const others = given.snapshot.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));

@@ -14,7 +14,7 @@ import { type Replica, replicasOf } from '../model/replicas/replicas.ts';
 import type { Snapshot, Workload } from '../model/snapshot.ts';
 import { workloadKey } from '../model/snapshot.ts';
 import type { Rule } from '../model/violation.ts';
-import { POLICY_PINS } from '../model/warnings/assumptions.ts';
+import { LIFTABLE_PINS } from '../model/warnings/assumptions.ts';
 
 /** A remedy changes only permissions and limits, which every goal inherits. */
 type Liftable = {
@@ -103,7 +103,7 @@ export class PodRemedies {
     // `--unpin` frees a pod from a hostPath, but not from a local PersistentVolume.
     const isOnDisk =
       code === 'local-volume' && replica?.variant?.volumes?.length && this.#withDisks.has(replica.node);
-    const isLiftable = POLICY_PINS.some((pin) => pin === code) && !this.#unsuggested.includes(code);
+    const isLiftable = LIFTABLE_PINS.some((pin) => pin === code) && !this.#unsuggested.includes(code);
     return isLiftable && !isOnDisk ? joined([{ unpin: [code] }]) : undefined;
   }
 

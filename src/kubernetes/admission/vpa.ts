@@ -42,14 +42,9 @@ export function admittedBy(autoscaler: JsonRecord, pod: ClusterPod): { requests:
 
 /** The `resources` of one container, created under the VPA now. */
 export function resourcesOf(autoscaler: JsonRecord, container: JsonRecord): JsonRecord {
-  const named = (list: unknown, name: unknown): JsonRecord | undefined =>
-    recordsIn(list).find(({ containerName }) => containerName === name);
-  const { containerPolicies } = recordAt(autoscaler, 'spec', 'resourcePolicy');
-  const policy = named(containerPolicies, container['name']) ?? named(containerPolicies, '*') ?? {};
+  const policy = policyFor(autoscaler, container['name']);
   const { containerRecommendations } = recordAt(autoscaler, 'status', 'recommendation');
-  const isOn = resizesNewPods(autoscaler) && policy['mode'] !== 'Off' && policy['mode'] !== false;
-  const target = recordAt(isOn && named(containerRecommendations, container['name']), 'target');
-  const { controlledResources } = policy;
+  const target = recordAt(named(containerRecommendations, container['name']), 'target');
   const boost = recordAt(policy['startupBoost'] ?? recordAt(autoscaler, 'spec')['startupBoost'], 'cpu');
   const [requests, limits] = ['requests', 'limits'].map((key) => ({
     ...recordAt(container, 'resources', key),
@@ -57,8 +52,7 @@ export function resourcesOf(autoscaler: JsonRecord, container: JsonRecord): Json
   for (const resource of ['cpu', 'memory']) {
     const limit = amountOf(limits[resource]);
     const current = amountOf(requests[resource]) ?? limit;
-    const isControlled = !Array.isArray(controlledResources) || controlledResources.includes(resource);
-    const base = (isControlled ? amountOf(target[resource]) : undefined) ?? current;
+    const base = (controls(autoscaler, policy, resource) ? amountOf(target[resource]) : undefined) ?? current;
     if (base === undefined) continue;
     const wanted = resource === 'cpu' ? boosted(base, boost) : base;
     // A limit that the VPA may not change caps the request. Any other keeps its ratio to the request.
@@ -67,6 +61,30 @@ export function resourcesOf(autoscaler: JsonRecord, container: JsonRecord): Json
     if (limit && current && !isCapped) limits[resource] = `${(limit * wanted) / current}n`;
   }
   return { requests, limits };
+}
+
+/** Whether the VPA sets the memory limit of this container in a new pod. */
+export function controlsMemoryLimit(autoscaler: JsonRecord, container: string): boolean {
+  const policy = policyFor(autoscaler, container);
+  return controls(autoscaler, policy, 'memory') && policy['controlledValues'] !== 'RequestsOnly';
+}
+
+function controls(
+  autoscaler: JsonRecord,
+  { mode, controlledResources }: JsonRecord,
+  resource: string,
+): boolean {
+  const isOn = resizesNewPods(autoscaler) && mode !== 'Off' && mode !== false;
+  return isOn && (!Array.isArray(controlledResources) || controlledResources.includes(resource));
+}
+
+function policyFor(autoscaler: JsonRecord, container: unknown): JsonRecord {
+  const { containerPolicies } = recordAt(autoscaler, 'spec', 'resourcePolicy');
+  return named(containerPolicies, container) ?? named(containerPolicies, '*') ?? {};
+}
+
+function named(list: unknown, container: unknown): JsonRecord | undefined {
+  return recordsIn(list).find(({ containerName }) => containerName === container);
 }
 
 function boosted(cpu: bigint, { factor, quantity }: JsonRecord): bigint {

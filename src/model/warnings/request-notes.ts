@@ -12,6 +12,7 @@ const CODES = [
   'faults-ignored',
   'missed-targets',
   'other-targets',
+  'resizes-ignored',
   'stale-names',
   'stale-calls',
 ] as const;
