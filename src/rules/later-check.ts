@@ -6,6 +6,7 @@ import type { InputErrors } from '../model/input-error.ts';
 import { withExistingNames } from '../model/options/existing.ts';
 import { targetNodes } from '../model/options/in-force.ts';
 import { billedNodes } from '../model/options/node-choice.ts';
+import { mayCrossBorders } from '../model/options/open-borders.ts';
 import { withoutPlaceholders } from '../model/options/placeholders.ts';
 import { Options, resolveOptions } from '../model/options.ts';
 import { bindingHolds } from '../model/plan/holds.ts';
@@ -117,8 +118,10 @@ function requestFor(
   carried: Carried,
   idle: readonly string[] = [],
 ): CheckRequest {
+  const mayCutOff = !plan.options || mayCrossBorders(plan.options);
+  const known = withBordersOf(current, plan.solverVersion, plan.slots);
   const { compliance: _, ...snapshot } = withCompliance(
-    underRules(withCrossings(withBordersOf(current, plan.solverVersion), plan.slots), carried),
+    underRules(withCrossings(known, plan.slots, mayCutOff), carried),
     carried.rules?.compliance ?? [],
   );
   const options = plan.options && {

@@ -5,8 +5,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { plan as command } from '../../client/commands/plan.ts';
 import { resolveOptions } from '../../src/model/options.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
-import { list } from '../kubernetes/objects.ts';
-import { EDGE } from '../kubernetes/platforms.ts';
+import { deployment, list, node } from '../kubernetes/objects.ts';
+import { CONTROL_PLANE } from '../kubernetes/outside-traffic.ts';
+import { EDGE, service } from '../kubernetes/platforms.ts';
 import { advised, prepared } from './advised.ts';
 import { NODE_PURPOSES } from './node-purposes.ts';
 
@@ -27,6 +28,18 @@ test.each(NODE_PURPOSES)('%s', async (_, objects, options, check) => {
   };
   await command.run([dump, '--config', config, '--steps', 'none', '-o', 'report'], terminal);
   check(JSON.parse(out.join('')));
+});
+
+test('a load balancer keeps two nodes whose protection is overridden', async () => {
+  const annotations = { 'restow.dev/removable': 'false' };
+  const workers = ['n1', 'n2', 'n3'].map((name) => node(name, {}, { annotations }));
+  const dump = list(
+    node('n4', {}, { labels: CONTROL_PLANE }),
+    workers,
+    deployment('web', ['n4']),
+    service('web', { type: 'LoadBalancer' }),
+  );
+  expect((await advised(dump, {}, { unpin: ['node-kept'] })).removed).toEqual(['n3']);
 });
 
 describe('an excluded node', () => {

@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import type { Report } from '../../src/planning/report/format.ts';
 import { controller, deployment, node, pod } from '../kubernetes/objects.ts';
 import { daemonSet, EDGE, machines, ON_EDGE, service } from '../kubernetes/platforms.ts';
+import { SERVICE_ENTRIES } from './service-entries.ts';
 
 type Json = Record<string, unknown>;
 type Case = [name: string, objects: Json[], options: Json, check: (report: Report) => void];
@@ -80,6 +81,7 @@ const BLUE_GREEN = [
 ];
 
 export const NODE_PURPOSES: Case[] = [
+  ...SERVICE_ENTRIES,
   [
     'an excluded empty node stays on the bill',
     EDGE,

@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { machine, nodePool, POOL, ZONE } from '../kubernetes/machines.ts';
 import { deployment, list, statefulSet } from '../kubernetes/objects.ts';
+import { CONTROL_PLANE, LOCAL } from '../kubernetes/outside-traffic.ts';
+import { service } from '../kubernetes/platforms.ts';
 
 const example = (path: string): object => JSON.parse(readFileSync(`examples/${path}.json`, 'utf8'));
 const NAMES = ['a1', 'a2', 'a3', 'b1', 'b2', 'b3'];
@@ -15,6 +17,13 @@ const localService = {
   spec: { selector: { app: 'api' }, ports: [{ port: 80 }], trafficDistribution: 'PreferClose' },
 };
 
+const limited = (memory: string) => ({ containers: [{ name: 'main', resources: { limits: { memory } } }] });
+const resized = deployment('search', ['a3'], {
+  template: limited('512Mi'),
+  spec: limited('1Gi'),
+  metadata: { generation: 2 },
+});
+
 export const RELEASE_INPUTS: readonly { name: string; body: object; query: string }[] = [
   { name: 'cluster', body: example('cluster/objects') },
   { name: 'bill', body: example('bill/dump') },
@@ -27,6 +36,11 @@ export const RELEASE_INPUTS: readonly { name: string; body: object; query: strin
     more: '&restarts=evictable',
   },
   { name: 'local-routing', body: list(nodes(), apps, localService) },
+  {
+    name: 'load-balancer',
+    body: list(nodes(), machine('cp', 'm5.2xlarge', CONTROL_PLANE), apps, service('web', LOCAL)),
+  },
+  { name: 'resized', body: list(nodes(), apps, resized) },
   {
     name: 'node-pool',
     body: list(nodes({ [POOL]: 'main' }), apps, nodePool([], { limits: { cpu: 64 } })),

@@ -1,7 +1,9 @@
 /** Finds the workloads that no move method can move in a given cluster. */
 
 import type { Pod } from 'kubernetes-types/core/v1';
+import { REMOVABLE } from '../../../src/kubernetes/pins/annotations.ts';
 import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
+import { unreachedNodes } from '../../../src/model/scheduling/borders.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { ClusterState } from '../../cluster/source.ts';
@@ -31,6 +33,8 @@ export interface Unsupported {
   readonly cause?: string | undefined;
 }
 
+const UNSTEERED = `the scheduler could restart it on a node without outside traffic. If its load balancer uses every node, annotate the Service ${REMOVABLE}=true`;
+
 /** Workloads that the snapshot lets move and `apply` cannot. */
 export function unsupported(
   { snapshot, collected }: Pick<ClusterState, 'snapshot' | 'collected'>,
@@ -46,7 +50,10 @@ export function unsupported(
     // Only the snapshot shows that an operator would replace the pod.
     const known = each.restarts ? group : { ...group, operatedPods: undefined };
     const reason = obstacleOf(known, pod, capabilities);
-    return reason === undefined ? [] : [{ workload, reason, cause: causeOf(known, pod, capabilities) }];
+    if (reason !== undefined) return [{ workload, reason, cause: causeOf(known, pod, capabilities) }];
+    return group.way === 'evict' && unreachedNodes(snapshot, each).length > 0
+      ? [{ workload, reason: `${group.title}: ${UNSTEERED}`, cause: UNSTEERED }]
+      : [];
   });
 }
 

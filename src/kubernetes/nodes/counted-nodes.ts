@@ -1,3 +1,4 @@
+import { isEntryBorder } from '../../model/scheduling/borders.ts';
 import { mismatchOf } from '../../model/scheduling/node-selection.ts';
 import type { NodeDemands } from '../scheduling/node-demands.ts';
 import type { PodRules } from '../scheduling/pod-rules.ts';
@@ -18,7 +19,10 @@ export function countingNodes(
 ): PodRules['spread'] | undefined {
   const isHonored = spread.some(({ nodeAffinityPolicy }) => nodeAffinityPolicy !== 'Ignore');
   if (!isHonored || JSON.stringify(own.terms) === JSON.stringify(terms)) return spread;
-  const isFree = own.nodeSelector.size === 0 && own.terms === undefined;
+  // An ingress usually selects Linux, which every node meets. Its Service must not pin it for that.
+  const isFree = terms?.[0]?.matchExpressions?.some(isEntryBorder)
+    ? nodes.every((node) => isDemanded(node, own))
+    : own.nodeSelector.size === 0 && own.terms === undefined;
   if (isFree) return spread.map((constraint) => ({ ...constraint, nodeAffinityPolicy: 'Ignore' }));
   const isSame = nodes.every(
     (node) => !isDemanded(node, own) || isDemanded(node, { nodeSelector: own.nodeSelector, terms }),

@@ -1,8 +1,23 @@
 import { tryDrain } from '../check/drain-trial.ts';
 import { LIMITS } from '../limits.ts';
 import type { Options } from '../options.ts';
-import { bordersOf, crossingWarnings, withCrossings, withoutBorders } from '../scheduling/borders.ts';
+import {
+  bordersOf,
+  crossingWarnings,
+  withCrossings,
+  withEntriesPreferred,
+  withoutBorders,
+} from '../scheduling/borders.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+
+/** Only a plan for these goals is ever made across a border. */
+export function mayCrossBorders({
+  drain,
+  evacuate,
+  target,
+}: Pick<Options, 'drain' | 'evacuate' | 'target'>): boolean {
+  return Boolean(drain?.nodes.length || evacuate || target);
+}
 
 /** Lifts the borders that a target crosses, and those of the workloads that a drain cannot place on their own side. */
 export function withOpenBorders(snapshot: Snapshot, options: Options): Snapshot {
@@ -25,7 +40,7 @@ export function withOpenBorders(snapshot: Snapshot, options: Options): Snapshot 
   if (keys.size === 0) return snapshot;
   const warnings = crossingWarnings(snapshot, keys);
   const opened = {
-    ...withoutBorders(snapshot, keys),
+    ...withoutBorders(withEntriesPreferred(snapshot, keys), keys),
     warnings: [...warnings, ...(snapshot.warnings ?? [])].slice(0, LIMITS.warnings),
   };
   // A request may be read again, and must not change then.

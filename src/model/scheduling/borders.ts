@@ -2,16 +2,33 @@
  * A border separates nodes in a way that the scheduler does not know, such as cloud and on-premises. A converted
  * workload keeps to its side through a node affinity, which every release obeys, and which a drain may lift.
  */
-import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
+import { LIMITS } from '../limits.ts';
+import { byName } from '../replicas/placement.ts';
+import { type Node, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 import type { NodeSelectorRequirement } from './node-scheduling.ts';
-import { meets, requiredTerms } from './node-selection.ts';
+import { FULL_WEIGHT, meets, mismatchOf, preferredTerms, requiredTerms } from './node-selection.ts';
+import { HOSTNAME } from './pod-selection.ts';
 
 /** No node has this label value. Among a requirement's values, it tells a border from the pod's own affinity. */
 export const BORDER = 'border.restow.dev';
+/** A further value of a border beyond which a pod gets no outside traffic. */
+export const ENTRY = 'entry.restow.dev';
 export const CROSSES_BORDER = 'crosses-border';
 
 function isBorder({ values = [] }: NodeSelectorRequirement): boolean {
   return values.includes(BORDER);
+}
+
+export function isEntryBorder({ values = [] }: NodeSelectorRequirement): boolean {
+  return values.includes(ENTRY);
+}
+
+export function entryBorder({
+  key,
+  operator,
+  values = [],
+}: NodeSelectorRequirement): NodeSelectorRequirement {
+  return { key, operator, values: [...new Set([...values, BORDER, ENTRY])].sort(byName) };
 }
 
 export function bordersOf(workload: Workload): NodeSelectorRequirement[] {
@@ -42,42 +59,115 @@ export function withoutBorders(
   return { ...snapshot, workloads };
 }
 
+/** The nodes that the scheduler may choose for a pod of the workload, although it gets no outside traffic there. */
+export function unreachedNodes({ nodes }: Snapshot, workload: Workload): string[] {
+  const borders = bordersOf(workload).filter(isEntryBorder);
+  if (borders.length === 0) return [];
+  const own = {
+    nodeSelector: Object.entries(workload.nodeSelector ?? {}),
+    terms: requiredTerms(
+      withoutBorders({ nodes, workloads: [workload] }, new Set([workloadKey(workload)])).workloads[0],
+    ),
+    tolerations: workload.tolerations ?? [],
+  };
+  return nodes.flatMap((node) => {
+    const labels = labelsOf(node);
+    const { name, taints = [], unschedulable } = node;
+    return !unschedulable && isBeyond(borders, labels) && !mismatchOf(own, { name, labels, taints })
+      ? name
+      : [];
+  });
+}
+
+function labelsOf({ name, labels = {} }: Node): Map<string, string> {
+  return new Map([[HOSTNAME, name], ...Object.entries(labels)]);
+}
+
+function isBeyond(borders: readonly NodeSelectorRequirement[], labels: ReadonlyMap<string, string>): boolean {
+  return borders.some((each) => !meets(each, labels.get(each.key)));
+}
+
+/** Adds a preference for the nodes that get outside traffic, so that as few pods as possible cross a lifted border. */
+export function withEntriesPreferred(snapshot: Snapshot, keys: ReadonlySet<string>): Snapshot {
+  const workloads = snapshot.workloads.map((workload): Workload => {
+    const matchExpressions = keys.has(workloadKey(workload)) ? bordersOf(workload).filter(isEntryBorder) : [];
+    if (matchExpressions.length === 0) return workload;
+    const terms = [{ weight: FULL_WEIGHT, preference: { matchExpressions } }, ...preferredTerms(workload)];
+    const nodeAffinity = {
+      ...workload.affinity?.nodeAffinity,
+      preferredDuringSchedulingIgnoredDuringExecution: terms.slice(0, LIMITS.selectorTerms),
+    };
+    return { ...workload, affinity: { ...workload.affinity, nodeAffinity } };
+  });
+  return { ...snapshot, workloads };
+}
+
 const BORDERS_BEFORE_012 = [
   'eks.amazonaws.com/compute-type',
   'node.kubernetes.io/windows-build',
   'iam.gke.io/gke-metadata-server-enabled',
 ];
 
-/** Only the borders that a plan's version knew. Its reserve may count on room beyond later ones, as the scheduler does. */
-export function withBordersOf(snapshot: Snapshot, solverVersion = ''): Snapshot {
-  if (!/^0\.(\d|1[01])\./.test(solverVersion)) return snapshot;
+type Arrivals = readonly { readonly workload: string; readonly to: string }[];
+type Slots = readonly { readonly moves: Arrivals }[];
+
+/**
+ * Only the borders that a plan's version knew. Its reserve may count on room beyond later ones, as the scheduler does.
+ * @param slots a workload that they would cut off from outside traffic keeps its borders
+ */
+export function withBordersOf(snapshot: Snapshot, solverVersion = '', slots: Slots = []): Snapshot {
+  if (!/^0\.(\d|1[0-4])\./.test(solverVersion)) return snapshot;
+  const all = snapshot.workloads.flatMap(bordersOf);
+  const known = /^0\.1[2-4]\./.test(solverVersion)
+    ? [...new Set(all.flatMap((each) => (isEntryBorder(each) ? [] : each.key)))]
+    : BORDERS_BEFORE_012;
   const affected = snapshot.workloads.filter((each) =>
-    bordersOf(each).some(({ key }) => !BORDERS_BEFORE_012.includes(key)),
+    bordersOf(each).some(({ key }) => !known.includes(key)),
   );
-  return withoutBorders(snapshot, new Set(affected.map(workloadKey)), BORDERS_BEFORE_012);
+  return withoutBorders(
+    snapshot,
+    new Set(affected.map(workloadKey)).difference(cutOff(snapshot, slots)),
+    known,
+  );
 }
 
-type Arrivals = readonly { readonly workload: string; readonly to: string }[];
-
-/** The workloads that these moves take across a border. */
-export function crossingWorkloads({ nodes, workloads }: Snapshot, moves: Arrivals): Set<string> {
-  const labels = new Map(nodes.map(({ name, labels = {} }) => [name, labels]));
-  const borders = new Map(workloads.map((each) => [workloadKey(each), bordersOf(each)]));
-  const crossing = moves.filter(
-    ({ workload, to }) =>
-      labels.has(to) && borders.get(workload)?.some((each) => !meets(each, labels.get(to)?.[each.key])),
+/** The workloads that these slots take to nodes without outside traffic. */
+function cutOff(snapshot: Snapshot, slots: Slots): Set<string> {
+  return crossingWorkloads(
+    snapshot,
+    slots.flatMap(({ moves }) => moves),
+    isEntryBorder,
   );
+}
+
+/** The workloads that these moves take across a border. @param counts selects the borders */
+export function crossingWorkloads(
+  { nodes, workloads }: Snapshot,
+  moves: Arrivals,
+  counts = isBorder,
+): Set<string> {
+  const byNode = new Map(nodes.map((node) => [node.name, node]));
+  const borders = new Map(workloads.map((each) => [workloadKey(each), bordersOf(each).filter(counts)]));
+  const crossing = moves.filter(({ workload, to }) => {
+    const node = byNode.get(to);
+    const own = borders.get(workload) ?? [];
+    return node && own.length > 0 && isBeyond(own, labelsOf(node));
+  });
   return new Set(crossing.map(({ workload }) => workload));
 }
 
-/** A later snapshot has every border again. Those that the approved slots cross stay open. */
-export function withCrossings(snapshot: Snapshot, slots: readonly { readonly moves: Arrivals }[]): Snapshot {
+/**
+ * A later snapshot has every border again. Those that the approved slots cross stay open.
+ * @param mayCutOff false if the plan cannot have crossed a Service's border knowingly, so that this one stays closed
+ */
+export function withCrossings(snapshot: Snapshot, slots: Slots, mayCutOff = true): Snapshot {
+  const crossing = crossingWorkloads(
+    snapshot,
+    slots.flatMap(({ moves }) => moves),
+  );
   return withoutBorders(
     snapshot,
-    crossingWorkloads(
-      snapshot,
-      slots.flatMap(({ moves }) => moves),
-    ),
+    !mayCutOff && crossing.size > 0 ? crossing.difference(cutOff(snapshot, slots)) : crossing,
   );
 }
 
@@ -88,8 +178,13 @@ export function crossingWarnings(
   return workloads
     .filter((each) => keys.has(workloadKey(each)))
     .map((each) => {
-      const [subject, labels] = [workloadKey(each), bordersOf(each).map(({ key }) => key)];
-      const message = `${subject} may move to nodes with another ${labels.join(' or ')}. Make sure that it works there.`;
+      const subject = workloadKey(each);
+      const borders = bordersOf(each);
+      const labels = [...new Set(borders.map(({ key }) => key))];
+      const risk = borders.some(isEntryBorder)
+        ? 'It may get no outside traffic there.'
+        : 'Make sure that it works there.';
+      const message = `${subject} may move to nodes with another ${labels.join(' or ')}. ${risk}`;
       return { code: CROSSES_BORDER, cause: CROSSES_BORDER, subject, message };
     });
 }

@@ -24,8 +24,24 @@ export function isNodeNote({ code }: Pick<Warning, 'code'>): boolean {
   return Object.hasOwn(MEANING, code);
 }
 
-export function nodeNote(code: NodeNoteCode, subject: string, nodes: readonly string[]): Warning {
-  return { code, subject, workloads: nodes.toSorted(), message: `${subject} ${MEANING[code]}.` };
+/** Besides a DaemonSet, the subject of `ingress-nodes` is this prefix with a Service's name, or OpenShift's egress. */
+export const SERVICE_SUBJECT = 'Service ';
+export const EGRESS_SUBJECT = 'EgressIP';
+
+/** @param label the node label that the subject goes by. It is the note's `cause`, which holds 100 characters. */
+export function nodeNote(
+  code: NodeNoteCode,
+  subject: string,
+  nodes: readonly string[],
+  label?: string,
+): Warning {
+  return {
+    code,
+    subject,
+    ...(label && { cause: label.slice(-100) }),
+    workloads: nodes.toSorted(),
+    message: `${subject} ${MEANING[code]}.`,
+  };
 }
 
 /** Tells reports and drains which unschedulable nodes the override would open. @param broken by sign */

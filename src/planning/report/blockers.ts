@@ -17,13 +17,14 @@ import { counted } from '../../model/values/counted.ts';
 import { allOf, PodRemedies, type Remedy } from '../../reasons/remedies.ts';
 import { hostsOf } from '../hosts.ts';
 import { pinCodesOf } from '../older-files.ts';
+import { entryHolds, entryRemedy, unsteeredWorkloads } from './entry-holds.ts';
 import { budgetRemedy } from './failed-nodes.ts';
 import type { Blocker, Report } from './format.ts';
 import { savingTest } from './saving-test.ts';
 import { settingNames } from './setting-names.ts';
 import { monthlyAmount, roughly, sentence, sumOfPrices } from './wording.ts';
 
-/** The causes that are no pin of a pod. A node's protection has the code of a pin, but another remedy. */
+/** The causes that are no pin of a pod, and the pins that a blocker words differently. */
 const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {
   recreate: { about: 'It must stop before its replacement starts.' },
   unsupported: {
@@ -33,7 +34,6 @@ const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {
   'local-data': { about: 'It holds a local volume.', remedy: 'move the local volumes to network storage' },
   'ingress-nodes': {
     about: 'It takes outside traffic on these nodes.',
-    remedy: `annotate a spare node, or the DaemonSet, ${REMOVABLE}=true`,
   },
   'storage-nodes': {
     about: 'It may keep the data of volumes on its nodes.',
@@ -82,11 +82,17 @@ interface Hold {
 
 /** Every cause that keeps nodes, the most expensive first. Nodes that stay in any case are left out. */
 export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
-  const all = [...nodeHolds(snapshot), ...podHolds(snapshot, plan)];
-  const onNode = Map.groupBy(all, ({ node }) => node);
-  const ofExcluded = hostsOf(snapshot, plan.options.exclude.workloads);
-  const remedies = new PodRemedies(snapshot, plan.options, false);
   const couldSave = savingTest(snapshot, plan);
+  const unsteered = unsteeredWorkloads(snapshot);
+  const firm = [...nodeHolds(snapshot), ...podHolds(snapshot, plan, unsteered)];
+  const held = new Set(firm.map(({ node }) => node));
+  const all: Hold[] = [...firm, ...entryHolds(snapshot, plan, held, couldSave)];
+  const onNode = Map.groupBy(all, ({ node }) => node);
+  const ofExcluded = hostsOf(
+    snapshot,
+    plan.options.exclude.workloads.filter((key) => !unsteered.has(key)),
+  );
+  const remedies = new PodRemedies(snapshot, plan.options, false);
   const blockers = Array.from(
     Map.groupBy(all, ({ cause }) => cause),
     ([cause, holds]): Blocker => {
@@ -101,21 +107,20 @@ export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
           onNode.get(node)?.every((hold) => lifted.includes(hold.cause)) &&
           (cause === 'unsupported' || !ofExcluded.has(node.name)),
       );
-      const held = [...onNode.keys()].filter((node) => !freed.includes(node));
-      const alone = freed.length > 0 && couldSave(freed, held) ? freed : [];
+      const staying = [...held].filter((node) => !freed.includes(node));
+      const alone = freed.length > 0 && couldSave(freed, staying) ? freed : [];
+      const daemons = [...new Set(holds.flatMap(({ daemon }) => daemon ?? []))];
       return {
         cause,
         nodes: nodes.map(({ name }) => name).sort(byName),
-        workloads: [
-          ...workloads.map(workloadKey),
-          ...new Set(holds.flatMap(({ daemon }) => daemon ?? [])),
-        ].sort(byName),
+        workloads: [...workloads.map(workloadKey), ...daemons].sort(byName),
         monthlyCost: monthlyAmount(sumOfPrices(nodes)),
         alone: {
           nodes: alone.map(({ name }) => name).sort(byName),
           monthlyCost: monthlyAmount(sumOfPrices(alone)),
         },
-        remedy: cause === 'recreate' ? restartText(restarts, plan) : pinRemedy(cause, snapshot, workloads),
+        remedy:
+          cause === 'recreate' ? restartText(restarts, plan) : pinRemedy(cause, snapshot, workloads, daemons),
         flags: remedy?.flags ?? [],
       };
     },
@@ -123,7 +128,13 @@ export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
   return blockers.sort((a, b) => Number(b.monthlyCost) - Number(a.monthlyCost) || byName(a.cause, b.cause));
 }
 
-function pinRemedy(cause: string, snapshot: Snapshot, workloads: Workload[]): string {
+function pinRemedy(
+  cause: string,
+  snapshot: Snapshot,
+  workloads: Workload[],
+  daemons: readonly string[],
+): string {
+  if (cause === 'ingress-nodes') return entryRemedy(snapshot, daemons);
   if (cause === 'disruption-budget') return budgetRemedy(snapshot, workloads);
   if (cause === 'volume-deleted') {
     const pins = workloads.flatMap((workload) => replicasOf(workload).flatMap((each) => each.pins ?? []));
@@ -156,12 +167,14 @@ function nodeHolds(snapshot: Snapshot): Hold[] {
   });
 }
 
-function podHolds(snapshot: Snapshot, { options }: Plan): Hold[] {
+function podHolds(snapshot: Snapshot, { options }: Plan, unsteered: ReadonlySet<string>): Hold[] {
   const { nodes, workloads, defaults } = snapshot;
   const mayNotRestart = forbiddenRestarts(snapshot, options);
   const kept = retentions(snapshot, options);
   const removable = new Map(nodes.filter(({ name }) => !kept.has(name)).map((node) => [node.name, node]));
-  const unsupported = new Set(defaults?.unsupported?.map(({ workload }) => refKey(workload)));
+  const unsupported = new Set(defaults?.unsupported?.map(({ workload }) => refKey(workload))).difference(
+    unsteered,
+  );
   return workloads.flatMap((workload) => {
     const isHeldUp = mayNotRestart(workload);
     const own = unsupported.has(workloadKey(workload)) ? ['unsupported'] : isHeldUp ? ['recreate'] : [];

@@ -1,0 +1,117 @@
+/** Chooses the nodes that stay because traffic enters or leaves the cluster only through them. */
+import type { Node } from 'kubernetes-types/core/v1';
+import { type JsonRecord, recordAt } from '../../input/record.ts';
+import { untolerated } from '../../model/scheduling/node-selection.ts';
+import { memoized } from '../../model/values/memoized.ts';
+import { EGRESS_SUBJECT, SERVICE_SUBJECT } from '../../model/warnings/node-notes.ts';
+import type { ClusterPod } from '../pods/pod.ts';
+import { type DaemonNodes, isReleased, twoOf } from './daemon-nodes.ts';
+import type { Entries, Entry } from './entry-nodes.ts';
+import type { ClusterNode } from './node.ts';
+import { retentionOf } from './retention.ts';
+
+/** OpenShift holds egress addresses only on nodes with this label. */
+const EGRESS = 'k8s.ovn.org/egress-assignable';
+
+interface Surroundings {
+  readonly nodes: readonly ClusterNode[];
+  /** The pods that may move, or keep their node. */
+  readonly replicas: readonly ClusterPod[];
+  /** The nodes that stay for another, lasting reason. */
+  readonly staying: ReadonlySet<string>;
+}
+
+/** @param isUnpinned whether the user has overridden the annotations that keep nodes */
+export function stayingNodes(
+  nodes: readonly ClusterNode[],
+  localData: ReadonlySet<string>,
+  daemons: readonly DaemonNodes[],
+  isUnpinned: boolean,
+): Set<string> {
+  const retained = nodes.filter(({ object }) => {
+    const reason = retentionOf(object.claimed.raw as Node);
+    return reason === 'annotation' ? !isUnpinned : reason !== undefined;
+  });
+  return new Set([
+    ...retained.map(({ name }) => name),
+    ...localData,
+    ...daemons.flatMap(({ code, nodes: kept }) => (code === 'daemon-nodes' ? [] : kept)),
+  ]);
+}
+
+export function serviceNodes(entries: Entries, surroundings: Surroundings): DaemonNodes[] {
+  const { nodes, replicas, staying } = surroundings;
+  const keptOf = memoized((entry: Entry): string[] =>
+    entry.isByAddress
+      ? nodes.flatMap((node) => (entry.nodes.has(node.name) && !isReleased(node) ? node.name : []))
+      : lastOf(entry.nodes, surroundings),
+  );
+  const confined = Map.groupBy(
+    replicas.flatMap((pod) =>
+      Array.from(entries.bordersOf(pod, pod.demands).keys(), (service) => ({ service, pod })),
+    ),
+    ({ service }) => service,
+  );
+  const ofServices = [...entries.ofService].map(([service, own]): DaemonNodes => {
+    const hosts = (confined.get(service) ?? []).flatMap(({ pod }) => pod.nodeName ?? []);
+    return {
+      code: 'ingress-nodes',
+      daemon: titleOf(service),
+      label: labelOf(own),
+      nodes: [...new Set(own.flatMap(keptOf)).difference(staying)],
+      hosts: [...new Set(hosts).difference(staying)],
+    };
+  });
+  const egress = new Set(nodes.flatMap(({ name, labels }) => (labels.has(EGRESS) ? name : [])));
+  const ofEgress: DaemonNodes = {
+    code: 'ingress-nodes',
+    daemon: EGRESS_SUBJECT,
+    label: EGRESS,
+    nodes: egress.size > 0 ? lastOf(egress, surroundings).filter((name) => !staying.has(name)) : [],
+  };
+  return [...ofServices, ofEgress].filter(({ nodes: kept, hosts = [] }) => kept.length + hosts.length > 0);
+}
+
+function titleOf(service: JsonRecord): string {
+  const { namespace = 'default', name } = recordAt(service, 'metadata');
+  return `${SERVICE_SUBJECT}${namespace}/${name}`.slice(0, 320);
+}
+
+/** The label that limits the Service, or the field that does. A selector comes last, and says most. */
+function labelOf(entries: readonly Entry[]): string {
+  return (
+    (!entries.some(({ isByAddress }) => isByAddress) && entries[0].requirements.at(-1)?.key) || 'externalIPs'
+  );
+}
+
+/** Two of the nodes, if a plan could otherwise remove them all. The choice stays the same during a run. */
+function lastOf(names: ReadonlySet<string>, { nodes, replicas, staying }: Surroundings): string[] {
+  const { own = [], others = [] } = Object.groupBy(nodes, ({ name }) => (names.has(name) ? 'own' : 'others'));
+  const open = others.filter(isUsable);
+  const mayLeave = ({ nodeName = '', demands }: ClusterPod): boolean =>
+    !names.has(nodeName) || open.some(({ taints }) => !untolerated(taints, demands.tolerations));
+  if (open.length === 0 || !replicas.every(mayLeave)) return [];
+  if (own.filter((node) => isUsable(node) && staying.has(node.name)).length >= 2) return [];
+  // A node that stays anyway costs nothing more. One with a taint or a GPU takes few of the other pods.
+  const rank = (node: ClusterNode): number => {
+    if (!node.ready) return 3;
+    return staying.has(node.name) ? 0 : isDedicated(node) ? 2 : 1;
+  };
+  return twoOf(
+    own.filter((node) => !isReleased(node)),
+    rank,
+  );
+}
+
+function isUsable({ ready, unschedulable }: ClusterNode): boolean {
+  return ready && !unschedulable;
+}
+
+/** The taints of a run and of a node's state come and go, so they do not count. */
+function isDedicated({ taints, allocatable }: ClusterNode): boolean {
+  const lasting = taints.filter(({ key }) => !/^(restow\.dev|node\.kubernetes\.io)\//.test(key));
+  return (
+    untolerated(lasting, []) !== undefined ||
+    [...allocatable].some(([name, amount]) => name.endsWith('/gpu') && amount > 0n)
+  );
+}
