@@ -266,7 +266,12 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
       await until('the metric shows it', async () =>
         (await (await fetch(`${url}/metrics`)).text()).includes('restow_run_abandoned 1'),
       );
-      assert.deepEqual(await account.misfits(), []);
+      // It reads these only for Pending pods with volumes, and before it removes a node.
+      const rare = /^never used: list (persistentvolume|apps.daemonsets|karpenter.sh.nodepools)/;
+      assert.deepEqual(
+        (await account.misfits()).filter((line) => !rare.test(line)),
+        [],
+      );
       assertExit(await user.run(['abort']), 0);
     });
     await check("plans hold only what the agent's policy allows, and are applied", async () => {

@@ -127,7 +127,10 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
     );
 
     await cases.run('the agent has the rights that it needs, and no others', async () =>
-      (await account.misfits()).filter((line) => !(line.startsWith('never used') && ADD_ON_RIGHT.test(line))),
+      (await account.misfits())
+        .filter((line) => !(line.startsWith('never used') && ADD_ON_RIGHT.test(line)))
+        // Without adoption, the agent gets only the ReplicaSets of Argo Rollouts.
+        .filter((line) => line !== 'never used: get apps/replicasets'),
     );
   } finally {
     await cluster.stop();

@@ -78,4 +78,4 @@ function requested({ verb, objectRef, requestURI }: Event): string {
 }
 
 /** Rights for add-ons, which are used only in clusters that have them. */
-export const ADD_ON_RIGHT = /(rollouts|nodeclaims|podtemplates)$/;
+export const ADD_ON_RIGHT = /(rollouts|nodeclaims|podtemplates|targetgroupbindings)$/;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { abort } from '../../../client/commands/abort.ts';
 import { apply } from '../../../client/commands/apply.ts';
+import { type Command, runCommand } from '../../../client/commands/command.ts';
 import { resume } from '../../../client/commands/resume.ts';
 import { Cloud, REMOVE } from '../acts/cloud.ts';
 import { growing } from '../acts/stories.ts';
@@ -299,6 +300,25 @@ export const PERMISSIONS: readonly Story[] = [
   ...ROLLOUTS,
   ...PROTECTIONS,
   ...SCOPED_SWEEPER,
+  {
+    ...story(
+      'a refused deletion of a node names the flag of install that allows it',
+      THREE,
+      { web: ['a'], ...LOG },
+      async (scene) => {
+        scene.site.store.roles.withheld.add('delete nodes');
+        await scene.plan();
+        const command = {
+          ...apply,
+          run: (argv, terminal) => runCommand('apply', apply, argv, terminal),
+        } as Command;
+        assert.equal(await scene.run(command, scene.file, '--yes', '--emptied', 'karpenter'), 1);
+        scene.assertSaid(/nodes is forbidden.*install --delete-nodes.*install --open-nodes/);
+        assert.equal(await scene.run(abort, '--yes'), 0);
+      },
+    ),
+    hasKarpenter: true,
+  },
   story('the sweeper cleans up a run with limits on calls within its role', ZONED, SHOP, async (scene) => {
     const { site } = scene;
     await scene.plan('--network', LIMITED);
