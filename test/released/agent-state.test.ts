@@ -168,7 +168,8 @@ test.each(STATES)(
   'the chart has every value of release %# with its default, and the agent takes them',
   ({ chartValues }) => {
     const values = readFileSync(join(import.meta.dirname, '../../charts/restow/values.yaml'), 'utf8');
-    expect(parse(values)).toMatchObject(chartValues);
+    // Up to 0.14, this read-only permission was off by default. The value still withholds it.
+    expect(parse(values)).toMatchObject({ ...chartValues, awsLoadBalancers: { enabled: true } });
     const folder = mkdtempSync(join(tmpdir(), 'restow-released-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const policy = { ...chartValues.agent.config.policy, namespaces: ['*'], adopt: true };
