@@ -34,7 +34,7 @@ export const EXCEPTIONS = {
   drainRefuses: [MAINTENANCE, 'If any other pod cannot move, it changes nothing'],
   drainBudgets: [MAINTENANCE, 'evicts the others within their disruption budgets'],
   drainExclusion: [MAINTENANCE, 'Stays, so the drain is refused'],
-  slowPod: [RUNS, 'A drain fails if a pod needs longer to stop than `--timeout`'],
+  slowPod: [RUNS, 'A drain fails if a pod does not stop'],
   drainTimeout: [MAINTENANCE, 'all moves share the first half of `--timeout`'],
   agentHolds: [AGENT, 'Any other reason to wait pauses such a run'],
   rejected: [AGENT, 'even if that leaves a latency limit broken'],
@@ -43,7 +43,7 @@ export const EXCEPTIONS = {
   pausesOnFailure: [RUNS, 'or if a pod is down or a limit would stay broken'],
   repaired: ['guides/apply.md', 'The run may therefore free fewer nodes than planned'],
   force: [MAINTENANCE, 'Is evicted only with `--force`'],
-  usedAsOwn: [RUNS, 'counts as its own once it has moved pods there'],
+  usedAsOwn: [RUNS, 'removes it only if it has moved pods to it'],
   stuckRollout: [RUNS, 'the extra replica stays'],
   partialRollback: [RUNS, 'If only some pods can return'],
 } as const;
