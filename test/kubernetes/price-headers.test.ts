@@ -59,3 +59,13 @@ test.each([
 ])('a table that is aligned with spaces is read, below any title: %j', (table) => {
   for (const title of ['', ...TITLES]) expect(read(`${title}\n${table}`).prices, title).toMatchObject(PRICES);
 });
+
+test.each(['edge', 'edge    unavailable'])(
+  'an aligned table may begin with a row without a digit: %j',
+  (row) => {
+    for (const title of ['', 'Cost per node']) {
+      const text = `${title}\nnode    pricePerHour\n${row}\nworker  0.15\n`;
+      expect(parsePrices(text, () => undefined).nodePrices, title).toEqual({ worker: '0.15' });
+    }
+  },
+);
