@@ -1,7 +1,7 @@
 /** Dumps whose Services are reached only through some nodes. The command and the service are both tested with them. */
 import { expect } from 'vitest';
 import type { Report } from '../../src/planning/report/format.ts';
-import { deployment, node } from '../kubernetes/objects.ts';
+import { controller, deployment, node, pod, statefulSet } from '../kubernetes/objects.ts';
 import { CONTROL_PLANE, EXCLUDED, LOCAL } from '../kubernetes/outside-traffic.ts';
 import { machines, service } from '../kubernetes/platforms.ts';
 
@@ -183,6 +183,68 @@ export const SERVICE_ENTRIES: Case[] = [
     ],
     {},
     ends('w1 w2'),
+  ],
+  ...Object.entries({
+    recreate: statefulSet('db', ['w3', 'w4']),
+    'bare-pod': [pod('a', 'w3'), pod('b', 'w4')],
+  }).map(
+    ([cause, pods]): Case => [
+      `so do nodes that the blocker ${cause} holds`,
+      [...MASTERS, ...machines('w1 w2 w3 w4'), ...pods, ...ON_W3, exposed(BALANCED)],
+      {},
+      ({ nodesToRemove, blockers }) => {
+        expect(nodesToRemove).toEqual(['w1', 'w2']);
+        expect(blockers.find((each) => each.cause === cause)?.nodes).toEqual(['w3', 'w4']);
+        expect(blockers.flatMap(({ alone }) => alone?.nodes ?? [])).toEqual([]);
+      },
+    ],
+  ),
+  [
+    'the node of a Job does not, because the Job may end before the run',
+    [
+      ...MASTERS,
+      ...machines('w1 w2 w3 w4'),
+      pod('report', 'w4', { metadata: controller('batch/v1', 'Job', 'report') }),
+      ...ON_W3,
+      exposed(BALANCED),
+    ],
+    {},
+    ends('w3', /./, BY_LABEL),
+  ],
+  [
+    'the smallest nodes serve as the last ones',
+    [
+      ...MASTERS,
+      ...['a1', 'a2'].map((name) =>
+        node(name, { cpu: '32' }, { labels: { 'node.kubernetes.io/instance-type': 'm5.8xlarge' } }),
+      ),
+      ...machines('w2 w3'),
+      ...ON_W3,
+      exposed(BALANCED),
+    ],
+    {},
+    ends('a1 a2', /^w3$/, BY_LABEL),
+  ],
+  [
+    "a pod that selects its load balancer's nodes keeps no further one",
+    [
+      ...machines('n1'),
+      ...machines('w1 w2 w3', { tier: 'edge' }),
+      ...deployment('ingress', ['w3'], { spec: { nodeSelector: { tier: 'edge' } } }),
+      exposed(LOCAL, { [AWS_FILTER]: 'tier=edge' }),
+    ],
+    PACK,
+    ends('n1 w1 w2', /^w3$/),
+  ],
+  [
+    'a selector that every node meets is no blocker',
+    [
+      ...WORKERS,
+      ...deployment('ingress', ['w2', 'w3']),
+      exposed(LOCAL, { [AWS_FILTER]: 'kubernetes.io/os=linux' }),
+    ],
+    {},
+    ends('w1'),
   ],
   [
     'a node with a taint is the last choice',

@@ -1,10 +1,11 @@
 /** Chooses the nodes that stay because traffic enters or leaves the cluster only through them. */
 import type { Node } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt } from '../../input/record.ts';
-import { untolerated } from '../../model/scheduling/node-selection.ts';
+import { mismatchOf, untolerated } from '../../model/scheduling/node-selection.ts';
 import { memoized } from '../../model/values/memoized.ts';
 import { EGRESS_SUBJECT, SERVICE_SUBJECT } from '../../model/warnings/node-notes.ts';
-import type { ClusterPod } from '../pods/pod.ts';
+import { TEMPORARY_PINS } from '../pins/reasons.ts';
+import type { PlacedWorkload } from '../workloads/workloads.ts';
 import { type DaemonNodes, isReleased, twoOf } from './daemon-nodes.ts';
 import type { Entries, Entry } from './entry-nodes.ts';
 import type { ClusterNode } from './node.ts';
@@ -15,8 +16,7 @@ const EGRESS = 'k8s.ovn.org/egress-assignable';
 
 interface Surroundings {
   readonly nodes: readonly ClusterNode[];
-  /** The pods that may move, or keep their node. */
-  readonly replicas: readonly ClusterPod[];
+  readonly workloads: readonly PlacedWorkload[];
   /** The nodes that stay for another, lasting reason. */
   readonly staying: ReadonlySet<string>;
 }
@@ -40,20 +40,20 @@ export function stayingNodes(
 }
 
 export function serviceNodes(entries: Entries, surroundings: Surroundings): DaemonNodes[] {
-  const { nodes, replicas, staying } = surroundings;
+  const { nodes, workloads, staying } = surroundings;
   const keptOf = memoized((entry: Entry): string[] =>
     entry.isByAddress
       ? nodes.flatMap((node) => (entry.nodes.has(node.name) && !isReleased(node) ? node.name : []))
       : lastOf(entry.nodes, surroundings),
   );
   const confined = Map.groupBy(
-    replicas.flatMap((pod) =>
-      Array.from(entries.bordersOf(pod, pod.demands).keys(), (service) => ({ service, pod })),
-    ),
+    workloads
+      .flatMap(({ pods }) => pods)
+      .flatMap(({ pod, own, node }) => entries.confining(pod, own).map((service) => ({ service, node }))),
     ({ service }) => service,
   );
   const ofServices = [...entries.ofService].map(([service, own]): DaemonNodes => {
-    const hosts = (confined.get(service) ?? []).flatMap(({ pod }) => pod.nodeName ?? []);
+    const hosts = (confined.get(service) ?? []).map(({ node }) => node);
     return {
       code: 'ingress-nodes',
       daemon: titleOf(service),
@@ -85,22 +85,45 @@ function labelOf(entries: readonly Entry[]): string {
 }
 
 /** Two of the nodes, if a plan could otherwise remove them all. The choice stays the same during a run. */
-function lastOf(names: ReadonlySet<string>, { nodes, replicas, staying }: Surroundings): string[] {
+function lastOf(names: ReadonlySet<string>, { nodes, workloads, staying }: Surroundings): string[] {
   const { own = [], others = [] } = Object.groupBy(nodes, ({ name }) => (names.has(name) ? 'own' : 'others'));
   const open = others.filter(isUsable);
-  const mayLeave = ({ nodeName = '', demands }: ClusterPod): boolean =>
-    !names.has(nodeName) || open.some(({ taints }) => !untolerated(taints, demands.tolerations));
-  if (open.length === 0 || !replicas.every(mayLeave)) return [];
+  const ready = new Set(own.flatMap(({ name, ready }) => (ready ? name : [])));
+  // A pod with a negative priority may be a placeholder, which keeps no node.
+  const keepsOne = workloads.some(({ pods }) =>
+    pods.some(
+      ({ pod, node, own: demands }) =>
+        ready.has(node) && pod.priority >= 0 && open.every((other) => mismatchOf(demands, other)),
+    ),
+  );
+  if (open.length === 0 || keepsOne) return [];
   if (own.filter((node) => isUsable(node) && staying.has(node.name)).length >= 2) return [];
+  const held = staying.union(heldNodes(workloads));
   // A node that stays anyway costs nothing more. One with a taint or a GPU takes few of the other pods.
   const rank = (node: ClusterNode): number => {
     if (!node.ready) return 3;
-    return staying.has(node.name) ? 0 : isDedicated(node) ? 2 : 1;
+    return held.has(node.name) ? 0 : isDedicated(node) ? 2 : 1;
   };
-  return twoOf(
-    own.filter((node) => !isReleased(node)),
-    rank,
+  const candidates = own.filter((node) => !isReleased(node));
+  const free = candidates.filter((node) => isUsable(node) && held.has(node.name));
+  // The smallest nodes give up the least saving.
+  return twoOf(free.length >= 2 ? free : candidates, (a, b) => rank(a) - rank(b) || cpuOf(a) - cpuOf(b));
+}
+
+/** The nodes of pods that a default plan leaves in place. Pins that come and go, and overrides, must not change them. */
+function heldNodes(workloads: readonly PlacedWorkload[]): Set<string> {
+  const held = workloads.flatMap(({ workload, pods }) =>
+    pods.filter(({ pod, owner }) => {
+      const codes = [...owner.reasons, ...pod.reasons].map(({ code }) => code);
+      if (codes.includes('job')) return false;
+      return workload.mode === 'recreate' || codes.some((code) => !TEMPORARY_PINS.has(code));
+    }),
   );
+  return new Set(held.map(({ node }) => node));
+}
+
+function cpuOf({ allocatable }: ClusterNode): number {
+  return Number(allocatable.get('cpu') ?? 0n);
 }
 
 function isUsable({ ready, unschedulable }: ClusterNode): boolean {

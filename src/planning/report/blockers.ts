@@ -171,7 +171,10 @@ function podHolds(snapshot: Snapshot, { options }: Plan, unsteered: ReadonlySet<
   const { nodes, workloads, defaults } = snapshot;
   const mayNotRestart = forbiddenRestarts(snapshot, options);
   const kept = retentions(snapshot, options);
-  const removable = new Map(nodes.filter(({ name }) => !kept.has(name)).map((node) => [node.name, node]));
+  // The remedy for outside traffic does not free a node that its pods hold too.
+  const isRemovable = ({ name }: Node): boolean =>
+    !kept.has(name) || kept.get(name)?.cause === 'ingress-nodes';
+  const removable = new Map(nodes.filter(isRemovable).map((node) => [node.name, node]));
   const unsupported = new Set(defaults?.unsupported?.map(({ workload }) => refKey(workload))).difference(
     unsteered,
   );
