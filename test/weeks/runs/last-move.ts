@@ -1,5 +1,6 @@
 /** Fixed cases in which the last move of a run ends elsewhere than planned, and breaks a limit. */
 import assert from 'node:assert/strict';
+import { commit } from '../../../client/commands/commit.ts';
 import { resume } from '../../../client/commands/resume.ts';
 import { rollback } from '../../../client/commands/rollback.ts';
 import { PLAN_ENDED, type Story } from '../marks/site.ts';
@@ -36,6 +37,17 @@ export const LAST_MOVE: readonly Story[] = [
     assert.deepEqual([codes, scene.at('db'), scene.site.nodes()], [[1, 1], 'x', 'abx']);
     scene.assertSaid(/the run cannot finish, and the moves so far break the rule latency/);
     assert.deepEqual([await scene.run(rollback, '--yes'), scene.at('db')], [0, 'a']);
+  }),
+  misplacing('resume ends a run whose broken limit an interrupted commit has accepted', async (scene) => {
+    const { store } = scene.site;
+    await scene.plan('--allow-recreate --network', LIMITED);
+    await scene.apply('--emptied', 'karpenter');
+    scene.assertSaid(/To accept the result: kubectl restow commit/);
+    store.roles.withheld.add('delete nodes');
+    await assert.rejects(scene.run(commit, '--yes'), /nodes is forbidden/);
+    store.roles.withheld.clear();
+    assert.equal(await scene.run(resume, '--yes'), 0);
+    scene.assertSaid(/Removed: a/);
   }),
   misplacing('the agent takes back a last move that breaks a limit', async (scene) => {
     const { site } = scene;
