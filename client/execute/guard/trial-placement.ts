@@ -6,7 +6,7 @@ import { NO_AMOUNTS, plus } from '../../../src/kubernetes/input/amounts.ts';
 import { nameOf } from '../observe/pods.ts';
 import type { RunRoom } from '../plan/room.ts';
 import type { Surroundings } from './domain-fit.ts';
-import { fitsDomains } from './domain-fit.ts';
+import { fitsDomains, neighboursOf } from './domain-fit.ts';
 import { nodeOf, obstacleFor, podsOf } from './node-fit.ts';
 
 export function boundTo(pod: Pod, nodeName: string): Pod {
@@ -26,7 +26,7 @@ export function unplacedPods(
   planned?: RunRoom,
 ): Pod[] {
   const byNode = Map.groupBy(around.pods, ({ spec }) => spec?.nodeName);
-  const byNamespace = Map.groupBy(around.pods, ({ metadata }) => metadata?.namespace);
+  const placed = [...around.pods];
   const hosts = nodes.map((node) => {
     const { name, allocatable } = nodeOf(node);
     const pods = byNode.get(name) ?? [];
@@ -37,7 +37,7 @@ export function unplacedPods(
   );
   return waiting.toSorted(largestFirst).filter((pod) => {
     const requests = [...requestsOf(pod)].filter(([, amount]) => amount > 0n);
-    const neighbours = byNamespace.get(pod.metadata?.namespace) ?? [];
+    const neighbours = neighboursOf(pod, placed);
     const index = places.findIndex(({ prefix }) => nameOf(pod).startsWith(prefix));
     const place = index < 0 ? undefined : places.splice(index, 1)[0];
     const host = [...hosts.filter(({ name }) => name === place?.name), ...hosts].find(
@@ -53,7 +53,7 @@ export function unplacedPods(
     const bound = boundTo(pod, host.name);
     host.pods.push(bound);
     host.used = plus(host.used, requestsOf(pod));
-    byNamespace.set(pod.metadata?.namespace, [...neighbours, bound]);
+    placed.push(bound);
     return false;
   });
 }

@@ -7,6 +7,7 @@ import { awaitsSuccessor } from '../../../src/kubernetes/pods/pending.ts';
 import type { Move } from '../../../src/model/plan/slots.ts';
 import { someOf } from '../../../src/planning/report/wording.ts';
 import { podKey } from '../../../src/rules/pod-key.ts';
+import { throwUnless } from '../../cluster/api-error.ts';
 import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
@@ -47,7 +48,14 @@ export async function keptForStranded(
   const stranded = await strandedPods(context, nodes, pods);
   if (stranded.length === 0) return new Map();
   const waiting = [...stranded, ...pods.filter((pod) => isStarved(pod, 0))];
-  const around = known ? surroundingsIn(known) : { ...(await readSurroundings(kube, waiting)), nodes, pods };
+  const around = known
+    ? surroundingsIn(known)
+    : {
+        ...(await readSurroundings(kube, waiting)),
+        nodes,
+        pods,
+        namespaces: await listAll(kube, 'Namespace').catch(throwUnless(403)),
+      };
   const ready = readyNodes(nodes);
   const candidates = new Set(leaving).intersection(ready).difference(new Set(required));
   const unknown = unknownRules(waiting, around);

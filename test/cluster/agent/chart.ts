@@ -266,8 +266,8 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
       await until('the metric shows it', async () =>
         (await (await fetch(`${url}/metrics`)).text()).includes('restow_run_abandoned 1'),
       );
-      // It reads these only for Pending pods with volumes, and before it removes a node.
-      const rare = /^never used: list (persistentvolume|apps.daemonsets|karpenter.sh.nodepools)/;
+      // It reads these only for Pending pods, and before it removes a node.
+      const rare = /^never used: list (namespaces|persistentvolume|apps.daemonsets|karpenter.sh.nodepools)/;
       assert.deepEqual(
         (await account.misfits()).filter((line) => !rare.test(line)),
         [],

@@ -1,5 +1,6 @@
 /** Fixed cases that depend on what the roles allow, or on a rule that Restow cannot check. */
 import assert from 'node:assert/strict';
+import { ApiError } from '../../../client/cluster/api-error.ts';
 import { abort } from '../../../client/commands/abort.ts';
 import { apply } from '../../../client/commands/apply.ts';
 import { type Command, runCommand } from '../../../client/commands/command.ts';
@@ -45,7 +46,6 @@ interface Stranded {
   readonly apps: Apps;
   /** Called as d fails. */
   readonly prepare?: (scene: Scene) => void;
-  readonly said?: RegExp;
 }
 
 /** The model puts the volume of db-0 into the zone of d. */
@@ -73,11 +73,10 @@ const STRANDED: Record<string, Stranded> = {
     apps: { db: ['d'] },
     prepare: (scene) =>
       editPods(scene, { affinity: { podAffinity: near('full', { namespaceSelector: {} }) } }),
-    said: /a stays: shop\/db-\S+ may need it, and Restow cannot check its pod affinity across namespaces/,
   },
 };
 
-const FAILED_NODES: readonly Story[] = Object.entries(STRANDED).map(([what, { apps, prepare, said }]) =>
+const FAILED_NODES: readonly Story[] = Object.entries(STRANDED).map(([what, { apps, prepare }]) =>
   story(
     `apply keeps the only node for a failed node's pod with ${what}`,
     ZONAL,
@@ -94,7 +93,7 @@ const FAILED_NODES: readonly Story[] = Object.entries(STRANDED).map(([what, { ap
         [await scene.apply('--emptied', REMOVE), cloud.destroyed, site.cordoned],
         [1, ['c'], ''],
       );
-      scene.assertSaid(said ?? /a stays: pods on failed nodes \(d\) need its room/);
+      scene.assertSaid(/a stays: pods on failed nodes \(d\) need its room/);
       await site.wait(8);
       // A StatefulSet replaces the pod of a dead machine only once a person has deleted it by force.
       site.cluster.down.delete('d');
@@ -102,6 +101,20 @@ const FAILED_NODES: readonly Story[] = Object.entries(STRANDED).map(([what, { ap
       await site.until(() => site.podsOf('db').every(isUp));
     },
   ),
+);
+
+const SPARE_NODES = story(
+  "apply removes the nodes that a failed node's pod with an anti-affinity across namespaces does not need",
+  ZONAL,
+  { db: ['d'], ...OTHERS },
+  async (scene) => {
+    const cloud = new Cloud(scene.site);
+    await scene.plan();
+    editPods(scene, { affinity: { podAntiAffinity: near('full', { namespaceSelector: {} }) } });
+    scene.site.cluster.fail('d');
+    await scene.site.wait(1);
+    assert.deepEqual([await scene.apply('--emptied', REMOVE), cloud.destroyed], [0, ['c', 'a']]);
+  },
 );
 
 function takeFromKarpenter({ site }: Scene, name: string): void {
@@ -296,10 +309,21 @@ const SCOPED_SWEEPER: readonly Story[] = Object.entries({ abort, resume }).map((
 
 export const PERMISSIONS: readonly Story[] = [
   ...FAILED_NODES,
+  SPARE_NODES,
   ...SWEPT_NODES,
   ...ROLLOUTS,
   ...PROTECTIONS,
   ...SCOPED_SWEEPER,
+  story('apply goes on where access reviews are forbidden', THREE, { web: ['a'], ...LOG }, async (scene) => {
+    await scene.plan();
+    const { store } = scene.site;
+    const create = store.create.bind(store);
+    store.create = async (path, body) => {
+      if (path.endsWith('accessreviews')) throw new ApiError(403, 'Forbidden', 'forbidden');
+      return create(path, body);
+    };
+    assert.deepEqual([await scene.apply(), scene.site.inUse], [0, 'bc']);
+  }),
   {
     ...story(
       'a refused deletion of a node names the flag of install that allows it',
