@@ -1,4 +1,5 @@
 /** Runs a strategy step by step, until it is done or reaches the work limit. */
+import { DEFAULT_WORK_LIMIT } from '../model/options.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import type { BalanceState } from './balance/balance.ts';
 import { retraction } from './false-bounds.ts';
@@ -8,7 +9,7 @@ import { boundsWithFinalRules, isPreferred, scoreOf, withinFinalRules, withinRes
 import { keepsRoom } from './room/keep-room.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome, StepResult, Strategy } from './strategy.ts';
-import { type LimitedRun, limitedStep } from './type-limit/limited-step.ts';
+import { type LimitedRun, limitedStep, type Step } from './type-limit/limited-step.ts';
 import { isWithinGap } from './within-gap.ts';
 
 /** Work units per step. This does not change the sequence of iterations, only how often the work limit is checked. */
@@ -73,9 +74,10 @@ export async function nextStep(
   if (!makesRoom && mayNothingMove(problem))
     return { ...byEndState(problem, nothingMayMove(problem)), work: 0 };
   const spent = before?.work ?? 0;
-  const stepOn = async (searched: Problem, state: Uint8Array | undefined, most: number): Promise<Run> => {
+  const stepOn: Step = async (searched, state, most, isUsual) => {
     const work = Math.min(most, workLimit - spent);
-    const found = await strategy.step(searched, state ?? strategy.start(searched), work, engine, workLimit);
+    const limit = isUsual && strategy.close ? DEFAULT_WORK_LIMIT : workLimit;
+    const found = await strategy.step(searched, state ?? strategy.start(searched), work, engine, limit);
     const step = strategy.keepsReserve || strategy.breaksRules ? found : byEndState(searched, found, before);
     const engineFailed = before?.engineFailed ?? step.engineFailed;
     // A strategy that pauses anywhere watches the gap itself, because its steps have no fixed size.
@@ -89,7 +91,11 @@ export async function nextStep(
     };
   };
   if (strategy.breaksRules || makesRoom) return stepOn(problem, before?.state, units);
-  const stepped = await limitedStep(problem, before, units, stepOn);
+  const stepped = await limitedStep(problem, before, units, {
+    step: stepOn,
+    close: strategy.close,
+    hasOwnLimit: workLimit !== DEFAULT_WORK_LIMIT,
+  });
   const run = { ...stepped, ...retraction(problem, stepped.best, stepped.bounds) };
   return { ...run, proved: run.proved && provesOwnCost(problem, strategy, run.best) };
 }

@@ -74,7 +74,7 @@ test('the plain drain finds the nodes that a plan leaves', async () => {
 });
 
 test('an expensive node goes where cheaper ones of another pool can stay in its place', async () => {
-  // Without the phase `shed`, this plan keeps six general nodes and eight spot nodes.
+  // Without the phase `exchange`, this plan keeps six general nodes and eight spot nodes.
   const { bill } = await planOf(poolCluster(33));
   expect(monthly(bill?.saved)).toBeGreaterThan(9300);
 });

@@ -4,6 +4,7 @@ import { resilienceOf } from '../../src/model/check/resilience.ts';
 import { DEFAULT_WORK_LIMIT, type Options, resolveOptions } from '../../src/model/options.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { EXCHANGES } from '../../src/solver/auto/tuning.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../generate/fleet.ts';
@@ -214,7 +215,7 @@ test.each([1, 2, 3])(
     const fixed = await planOf(snapshot, options);
     const opening = await planOf(snapshot, { ...options, openable: catalogOf(machineTypes(1), 30) });
     expect(Number(opening.cost.after)).toBeLessThanOrEqual(Number(fixed.cost.after));
-    // The work includes the search without new nodes.
-    expect(opening.work - fixed.work).toBeLessThan(1_100_000);
+    // The work includes the search without new nodes, and the exchanges of types.
+    expect(opening.work - fixed.work).toBeLessThan(1_100_000 + EXCHANGES.mostWork.newNodes);
   },
 );

@@ -112,14 +112,14 @@ test('a simulation that follows moves equals one that starts after them', () => 
   expect(runs(followed)).toEqual(runs(new Simulation(problem, rows, [])));
 });
 
-test('swaps improve on a plan that packing alone leaves', { tags: 'slow' }, async () => {
+test('exchanges improve on a plan that packing alone leaves', { tags: 'slow' }, async () => {
   const problem = problemOf(8, 1);
   const valueWith = async (...names: string[]): Promise<number> => {
     const strategy = pipelineOf(PHASES.filter(({ name }) => names.includes(name)));
-    const { schedule } = await runStrategy(problem, strategy, 150_000, engine);
+    const { schedule } = await runStrategy(problem, strategy, 500_000, engine);
     return levelsOf(problem, scoreOf(problem, schedule))[0];
   };
-  expect(await valueWith('bound', 'relax', 'swap')).toBeLessThan(await valueWith('bound', 'relax'));
+  expect(await valueWith('bound', 'relax', 'exchange')).toBeLessThan(await valueWith('bound', 'relax'));
 });
 
 test('a check warns of a plan whose reserve holds only in a favourable order', () => {

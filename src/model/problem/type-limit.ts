@@ -8,6 +8,8 @@ export interface TypeLimit {
   readonly most: number;
   /** The nodes of each new type, for the groups that are offered too many, [group][type]. */
   readonly groups: readonly (readonly (readonly number[])[])[];
+  /** Set once the nodes of all further types are closed. */
+  readonly isNarrowed?: true;
 }
 
 export function typeLimitOf(

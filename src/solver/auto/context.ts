@@ -113,13 +113,15 @@ export type Stage = Generator<number, StageEnd, void> | AsyncGenerator<number, S
 export interface PipelinePhase {
   readonly name: string;
   /** Whether its purpose is the bound. */
-  readonly isBounding?: true;
+  readonly isBounding?: boolean;
   /** Whether its stages begin a new step. A time limit discards a step with a long call of HiGHS, and nothing else should go with it. */
   readonly startsStep?: true;
   /** Whether it completes the first bound, by which a repaired earlier plan is judged. */
   readonly completesFirstBound?: true;
   /** Whether its work comes on top of the budget, so that it takes no attempt from later phases. The work limit still counts it. */
   readonly isBeyondBudget?: true;
+  /** Whether it improves a finished plan. After searches with chosen types, it runs once, on all types (`type-limit`). */
+  readonly isClosing?: true;
   /** The share of the budget that it may use (`effort.ts`); 0 skips it. Asked before each of its stages. */
   share(context: Context, state: State): number;
   /** A smaller gap counts as this one. */

@@ -25,9 +25,9 @@ import type { Packing } from './packing/packing.ts';
 import { replicasOf } from './packing/replicas.ts';
 import { bestOf, offer, type State, withoutSurcharges } from './state.ts';
 import { Adjustment } from './swaps/adjustment.ts';
+import { smallnessOf } from './swaps/exchange-stage.ts';
 import { Fleets } from './swaps/fleets.ts';
-import { swapWork } from './swaps/swap-stage.ts';
-import { SHORT_SEARCH } from './tuning.ts';
+import { EXCHANGES, SHORT_SEARCH } from './tuning.ts';
 
 /** An earlier plan no longer fits if a smaller share of its moves holds. */
 const LEAST_HOLDING = 0.5;
@@ -105,12 +105,12 @@ export function shortSearchWork(problem: Problem, { kept, bounds }: State): numb
   if (!kept || !from || (from.gapPpm ?? 0) >= REPAIR_ONLY_PPM) return 0;
   const gap = statedGap(problem, kept, bounds);
   if (gap <= SHORT_SEARCH.gap || needsFullSearch(from, gap)) return 0;
-  // Once an emptied node must stay, another may be free to go. In a small cluster, only swaps find that one.
+  // Once an emptied node must stay, another may be free to go. In a small cluster, only exchanges find that one.
   const emptied = new Set(from.emptied);
   const mustStay = pinnedNodes(problem).some(
     (isPinned, node) => (isPinned || problem.kept[node]) && emptied.has(nodeNames[node]),
   );
-  return SHORT_SEARCH.work + (mustStay ? swapWork(problem) : 0);
+  return SHORT_SEARCH.work + (mustStay ? EXCHANGES.small.work * smallnessOf(problem) : 0);
 }
 
 /** Tries to win back what the gap of the repaired plan has grown by, through a change of a few nodes. */

@@ -22,7 +22,7 @@ interface Checkpoint extends StepResult {
   /** Nodes by zone, for the current search and for the one that found `best`. Undefined for a free search. */
   minimums?: number[] | undefined;
   bestMinimums?: number[] | undefined;
-  /** Set for the last search, which uses up a work limit that the user has set. */
+  /** Set for the last search, which uses up any work limit that the user has set. */
   isExhaustive?: boolean;
 }
 
@@ -32,6 +32,16 @@ const paused = new WeakMap<Uint8Array, { problem: Problem; searched: Problem; ch
 export const withZoneMinimums: Strategy = {
   ...pipeline,
   start: () => NO_STATE,
+  // What an earlier search has learned may hold only under its minimums.
+  close: (problem, _, best, bounds) =>
+    encodeRun({
+      ...{
+        state: pipeline.close?.(problem, pipeline.start(problem), best, bounds) ?? NO_STATE,
+        best,
+        bounds,
+      },
+      ...{ done: false, proved: false, binding: [], work: 0, restarts: 1, isExhaustive: true },
+    }),
   async step(problem, bytes, units, engine, workLimit = DEFAULT_WORK_LIMIT) {
     if (!isHinted(problem)) throw new Error('Zone minimums need topology hints');
     const known = paused.get(bytes);

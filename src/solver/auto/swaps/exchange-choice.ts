@@ -1,0 +1,100 @@
+/** Chooses the exchange of nodes with the highest expected saving, and says how much work it is worth. */
+import { evaluate, levelsOf } from '../../levels.ts';
+import { scoreOf } from '../../objective.ts';
+import type { ReservedProblem } from '../../reserve/scenarios.ts';
+import { EMPTY_SCHEDULE } from '../../schedule.ts';
+import type { Task } from '../../task.ts';
+import { keepsTypes } from '../../type-limit/choose.ts';
+import type { Context } from '../context.ts';
+import type { Packing } from '../packing/packing.ts';
+import type { FailedExchange, State } from '../state.ts';
+import { CHANCE, EXCHANGES, TRIAL } from '../tuning.ts';
+import { exchangeSources, type NodeExchange } from './exchange-draws.ts';
+import { Fleets } from './fleets.ts';
+
+export interface Choice {
+  readonly exchange: NodeExchange;
+  /** The share of room that its fleet has to spare after the loss of its largest node. */
+  readonly margin: number;
+  /** The earlier tries of its kind that were not hopeless. */
+  readonly tries: number;
+  /** The work units that its saving is worth. */
+  readonly worth: number;
+}
+
+export interface ExchangeBudget {
+  /** The work units that the plan's whole saving is worth. */
+  readonly units: number;
+  /** Those that the phase may still use. */
+  readonly left: number;
+}
+
+/** The best of some random exchanges that the master's rows and the bound allow. Undefined if none is worth its work. */
+export function* mostPromising(
+  context: Context,
+  problem: ReservedProblem,
+  { best, bounds, effort, failedExchanges = [] }: State,
+  packing: Packing,
+  { units, left }: ExchangeBudget,
+): Task<Choice | undefined> {
+  const { open, replicas, options } = packing;
+  const fleets = new Fleets(packing, context.model);
+  const marginOf = fleets.marginsBeside(open.members);
+  const score = scoreOf(problem, best);
+  const gap = levelsOf(problem, score)[0] - bounds[0];
+  const mostSaving = gap + EXCHANGES.moreMoves * options.alpha * replicas.count;
+  const saved = Math.max(0, evaluate(problem, EMPTY_SCHEDULE).price - score.price);
+  const workPrice =
+    ((saved + EXCHANGES.gapShare * gap) / units) * (1 + effort.spent / EXCHANGES.doublingWork);
+  const failuresByPart = Map.groupBy(failedExchanges, ({ part }) => part);
+  let choice: Choice | undefined;
+  let most = 0;
+  for (const { draws, draw } of exchangeSources(context, problem, packing)) {
+    for (let drawn = 0; drawn < draws; drawn++) {
+      const exchange = draw();
+      const { closed, opened, part } = exchange;
+      const failures = failuresByPart.get(part.index) ?? [];
+      const tries = failures.filter(({ kind, isHopeless }) => kind === exchange.kind && !isHopeless).length;
+      const saving = Math.min(exchange.saving, gap);
+      const work = workOf(exchange, tries);
+      const least = Math.max(most, workPrice * work);
+      packing.evaluations += failures.length;
+      if (work > left || exchange.saving > mostSaving) continue;
+      if (saving * chanceOf(exchange, Infinity, failures) <= least) continue;
+      const fleet = [...open.members.filter((node) => !closed.includes(node)), ...opened];
+      if (!keepsTypes(problem.typeLimit, fleet)) continue;
+      const margin = marginOf(fleet);
+      const expected = saving * chanceOf(exchange, margin, failures);
+      if (expected <= least) continue;
+      choice = { exchange, margin, tries, worth: saving / workPrice };
+      most = expected;
+    }
+    yield draws + fleets.takeWork() + packing.takeWork();
+  }
+  return choice;
+}
+
+/** An estimate of the work units of a try. */
+function workOf({ part }: NodeExchange, tries: number): number {
+  const { base, perPlacement, growth } = EXCHANGES.work;
+  return (base + perPlacement * part.placements) * (1 + growth * Math.min(TRIAL.mostGrowth, tries));
+}
+
+/** @param failures those in the exchange's part of the cluster */
+function chanceOf(exchange: NodeExchange, margin: number, failures: readonly FailedExchange[]): number {
+  if (margin < 0) return 0;
+  const { least, most, easyMargin, reach, doubt } = CHANCE;
+  let ofKind = 0;
+  let ofSource = 0;
+  let easier = 0;
+  for (const { kind, source, price, margin: known, isHopeless } of failures) {
+    const isOfSource = source === exchange.source;
+    ofKind += Number(kind === exchange.kind);
+    ofSource += Number(isOfSource);
+    // More money or about as much room has not been enough.
+    const wasEasier = (isOfSource && price >= exchange.price) || (known < 1 && reach * known >= margin);
+    easier += Number(isHopeless && wasEasier);
+  }
+  const first = least + (most - least) * Math.min(1, margin / easyMargin);
+  return first / (1 + doubt.kind * ofKind) / (1 + doubt.source * ofSource) / (1 + doubt.hopeless * easier);
+}

@@ -1,0 +1,81 @@
+/** One try of an exchange of nodes: packs the replicas onto the new fleet, and mends its reserve. */
+import type { ReservedProblem } from '../../reserve/scenarios.ts';
+import type { Task } from '../../task.ts';
+import { changeNodes } from '../packing/open-close.ts';
+import { orderMoves } from '../packing/order.ts';
+import type { Packing } from '../packing/packing.ts';
+import { offer, type State } from '../state.ts';
+import { TRIAL } from '../tuning.ts';
+import type { Choice } from './exchange-choice.ts';
+import type { NodeExchange } from './exchange-draws.ts';
+import { gather } from './gathering.ts';
+import { LossEstimate } from './loss-estimate.ts';
+import { Mending, PROMISING_MOVE_COST } from './mending.ts';
+import { Swaps } from './swaps.ts';
+
+/** In a `hopeless` try, the replicas or their reserve were far from fitting, so that more patience would not help. */
+export type TrialResult = 'gain' | 'failed' | 'hopeless';
+
+/**
+ * Offers the plan with the exchange, if one is found.
+ * @param packing that of the best plan, which this changes
+ */
+export function* tryExchange(
+  problem: ReservedProblem,
+  state: State,
+  packing: Packing,
+  { exchange, tries, worth }: Choice,
+): Task<TrialResult> {
+  const { value } = packing;
+  const swaps = new Swaps(packing);
+  const cover = yield* pack(problem, packing, swaps, exchange);
+  if (cover === undefined) return 'hopeless';
+  const { count, home } = packing.replicas;
+  const patience =
+    (TRIAL.patience.base + TRIAL.patience.perReplica * count) * (1 + Math.min(TRIAL.mostGrowth, tries));
+  const mending = new Mending(problem, packing, swaps);
+  mending.reset(exchange.closed.length > 0 ? PROMISING_MOVE_COST : undefined);
+  const isMended = yield* within(Math.min(TRIAL.mostWork, worth * chanceAt(cover)), mending.mend(patience));
+  if (isMended) yield* mending.restore(home);
+  const isSafe = isMended && (yield* within(TRIAL.mostWork, mending.harden(state.best, value, patience)));
+  yield mending.takeWork();
+  if (!isSafe) return cover < TRIAL.cover.doubtful ? 'hopeless' : 'failed';
+  const { schedule, stuck } = yield* orderMoves(packing);
+  if (stuck.length === 0) yield* offer(problem, state, schedule);
+  return state.best === schedule ? 'gain' : 'failed';
+}
+
+/** @returns the least cover of the packing's estimate. Undefined if the replicas do not fit, or their moves eat the saving. */
+function* pack(
+  problem: ReservedProblem,
+  packing: Packing,
+  swaps: Swaps,
+  exchange: NodeExchange,
+): Task<number | undefined> {
+  const { closed, opened, part, saving } = exchange;
+  const { value, options, open } = packing;
+  if ((yield* changeNodes(packing, opened, closed)).length > 0) return undefined;
+  const nodes = open.members.filter((node) => part.nodes.has(node));
+  const estimate = new LossEstimate(problem, packing, nodes);
+  const limit = value - Math.max(options.alpha, TRIAL.keptSaving * saving);
+  const isPacked = yield* gather({ packing, swaps, estimate, nodes }, limit);
+  return isPacked && packing.value < value ? estimate.leastCover : undefined;
+}
+
+/** The chance that swaps mend the reserve of a packing with this least cover. */
+function chanceAt(cover: number): number {
+  const { hopeless, certain, leastChance } = TRIAL.cover;
+  const hope = Math.max(0, (cover - hopeless) / (certain - hopeless));
+  return leastChance + hope * hope * hope;
+}
+
+/** A task that counts as failed once it has used up the work. */
+function* within(work: number, task: Task<boolean>): Task<boolean> {
+  for (let left = work; left >= 0; ) {
+    const next = task.next();
+    if (next.done) return next.value;
+    yield next.value;
+    left -= next.value;
+  }
+  return false;
+}
