@@ -17,9 +17,9 @@ const FOLDERS = [
   'src',
   'test',
 ];
-/** Pages, test cases and generated files cannot change a result. */
+/** Pages, test cases, stored values and generated files cannot change a result. */
 const IGNORED =
-  /\.(md|svg|log|pyc|test\.ts)$|^bench\/results\/|^examples\/.*\/plan\.json$|^src\/solver\/version\.ts$/;
+  /\.(md|svg|log|pyc|test\.ts)$|^bench\/(results\/|regret\/best-known)|^examples\/.*\/plan\.json$|^src\/solver\/version\.ts$/;
 
 /** Hashes a checkout's code and the versions of its dependencies. Uncommitted edits count too. */
 export function codeDigest(root: string): string {
