@@ -53,9 +53,9 @@ function sumOverCalls(problem: Problem, communication: Communication): number {
       const domain = domains.get(domainOf) ?? domainsOfLocations(problem, domainOf);
       domains.set(domainOf, domain);
       const apart = cheapest((g, h) =>
-        domain[g] === domain[h] && domain[g] !== MIXED ? Number.POSITIVE_INFINITY : price(g, h),
+        shareDomain(domain, g, h) ? Number.POSITIVE_INFINITY : price(g, h),
       ).reduce((a, b) => Math.min(a, b));
-      const together = pairsTogether(...[from, to].map((w) => fullest(replicas[w], limits[w], domainOf)));
+      const together = pairsTogether(problem, limits, [from, to], domainOf);
       const separated = replicas[from] * replicas[to] - together;
       if (separated > 0) least = Math.max(least, together * lowest + separated * Math.max(lowest, apart));
     }
@@ -73,11 +73,23 @@ function fullest(replicas: number, limits: readonly EndLimit[], domainOf: Int32A
   return Array.from({ length: Math.ceil(replicas / most) }, (_, i) => Math.min(most, replicas - i * most));
 }
 
-function pairsTogether(...[one, other]: number[][]): number {
+/** The most pairs of a replica of each workload that can end in one domain. */
+export function pairsTogether(
+  { replicas }: Problem,
+  limits: readonly (readonly EndLimit[])[],
+  workloads: readonly [number, number],
+  domainOf: Int32Array,
+): number {
+  const [one, other] = workloads.map((w) => fullest(replicas[w], limits[w], domainOf));
   return one.reduce((sum, count, i) => sum + count * (other[i] ?? 0), 0);
 }
 
-function domainsOfLocations({ location, locations }: Problem, domainOf: Int32Array): Int32Array {
+/** Whether all nodes of two locations are in one domain. @param domain from `domainsOfLocations` */
+export function shareDomain(domain: Int32Array, g: number, h: number): boolean {
+  return domain[g] === domain[h] && domain[g] !== MIXED;
+}
+
+export function domainsOfLocations({ location, locations }: Problem, domainOf: Int32Array): Int32Array {
   const domain = new Int32Array(locations);
   for (const [node, g] of location.entries()) domain[g] = domainOf[node];
   for (const [node, g] of location.entries()) if (domain[g] !== domainOf[node]) domain[g] = MIXED;

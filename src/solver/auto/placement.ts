@@ -12,6 +12,8 @@ import type { PlacementCall } from './tuning.ts';
 
 /** The limits on nodes and callbacks are those of a fourth attempt of `ilp`, so the work ends a call first. */
 const DOUBLINGS = 3;
+/** A call on fixed nodes seeks a packing within this share of the solution that chose them. */
+const FIXED_RANGE = 0.08;
 const EXPECTED_WORK_PER_NON_ZERO = 20;
 
 /** One call of HiGHS. It ends its stage, so a job that resumes never repeats it. */
@@ -27,10 +29,12 @@ export async function* placementStage(
   const [best] = levelsOf(problem, scoreOf(problem, state.best));
   // The program charges even the empty plan a slot.
   const known = state.best.length > 0 ? best : best + problem.alpha;
-  // The cutoff admits the incumbent, so a report of infeasibility never has to be trusted.
+  // The cutoff admits the incumbent, so a report of infeasibility never has to be trusted. A call on fixed nodes proves
+  // nothing, and far above their last solution it would only get lost among poor packings.
+  const sought = isFixed && state.placement ? (1 + FIXED_RANGE) * state.placement.value : Infinity;
   const mip = {
     ...model.mipWith(integers, isFixed ? state.placement?.isOpen : undefined),
-    objectiveCutoff: (best + problem.alpha - constant) / unit,
+    objectiveCutoff: (Math.min(best + problem.alpha, sought) - constant) / unit,
   };
   const limited = withWorkPerCall(engine, Math.min(work, worthOf(problem, gapOf(problem, state))), 'returns');
   // A fresh instance, so that the result cannot depend on what was solved before.

@@ -1,24 +1,33 @@
-/** The stages that tighten the master's bound with a small integer program on HiGHS. */
+/** The stages that tighten the master's bound with a further program on HiGHS. */
 
+import type { Problem } from '../../model/problem.ts';
 import { FALSE_BOUND } from '../false-bounds.ts';
 import { unlessTooLarge } from '../ilp/attempt.ts';
-import { limitsOf, workOf } from '../ilp/work.ts';
+import { limitsOf, linearLimitsOf, linearWorkOf, workOf } from '../ilp/work.ts';
 import { isRefuted, levelsOf, relaxationBounds } from '../levels.ts';
 import { scoreOf } from '../objective.ts';
 import type { Context, StageEnd } from './context.ts';
 import { selectNodes } from './selection/branch-and-bound.ts';
+import { regionsOf } from './selection/call-links.ts';
+import type { Inequality } from './selection/inequality.ts';
 import { Master } from './selection/master.ts';
 import { PoolProgram, poolCut } from './selection/pool-program.ts';
 import { RegionProgram } from './selection/region-program.ts';
 import { tiedGroupsOf } from './selection/tied-groups.ts';
+import { TrafficProgram } from './selection/traffic-program.ts';
 import { initialAttempts, raiseBounds, type State } from './state.ts';
 import { poolCosts } from './target.ts';
-import { EFFORT } from './tuning.ts';
+import { EFFORT, PLACEMENT } from './tuning.ts';
 
 const MASTER_WORK = 40_000;
 /** Limits of the two integer programs. Beyond them HiGHS takes seconds and rarely beats the master. */
 const POOL = { nonZeros: 2200, callbacks: 30 };
 const REGIONS = { nonZeros: 4000, callbacks: 40 };
+/**
+ * Limits of the linear program with traffic. Regions are merged until the calls have at most `pairs` pairs of them,
+ * which leaves room for the other rows. With more locations, each is usually a single host.
+ */
+const TRAFFIC = { nonZeros: 150_000, pairs: 50_000, locations: 128, work: 1_500_000 };
 const EXPECTED_WORK = 50_000;
 /** Allows for the tolerances of HiGHS. */
 const ROUNDING = 1e-7;
@@ -67,12 +76,69 @@ export async function* regionBoundStage(
   const tied = tiedGroupsOf(problem);
   if (tied.length === 0) return { isLast: true };
   const score = scoreOf(problem, state.best);
-  const cuts = [...model.fixedCuts, ...state.cuts.filter(({ moves }) => moves === 0)];
+  const cuts = cutsOnRoom(context, state);
   const build = (): RegionProgram => new RegionProgram(model.fleet, tied, cuts, REGIONS.nonZeros);
   const found = yield* solveProgram(context, state, build, levelsOf(problem, score)[0], REGIONS.callbacks);
   if (found) raiseBounds(state, relaxationBounds(problem, Math.ceil(found.least), score));
   if (found?.counts) Object.assign(state.attempts[0], { suggested: found.counts, idle: 0, isWarm: false });
   return { isLast: true, work: found?.work ?? 0 };
+}
+
+/**
+ * The regions of the bound with traffic, [location]. Undefined without traffic prices or a second region, and where the
+ * program would miss a cost or some nodes.
+ */
+export function trafficRegions(problem: Problem): number[] | undefined {
+  const { communication, surcharge, unlisted, locations, traffic } = problem;
+  if (!communication?.billed || surcharge > 0 || unlisted || locations > TRAFFIC.locations) return undefined;
+  const regionOf = regionsOf(problem, Math.sqrt(TRAFFIC.pairs / traffic.length));
+  return regionOf.includes(1) ? regionOf : undefined;
+}
+
+/**
+ * Bounds the nodes and the calls together, and suggests a region for each workload.
+ * @param regionOf any partition of the locations
+ */
+export async function* trafficBoundStage(
+  context: Context,
+  state: State,
+  regionOf = trafficRegions(context.problem),
+): AsyncGenerator<number, StageEnd, void> {
+  const { problem, model, engine } = context;
+  // The first level of the lexicographic objective has the charges without the delay.
+  const calls = problem.objective === 'weighted' ? problem.communication : problem.communication?.billed;
+  if (!regionOf || !calls || state.engineFailed !== undefined) return { isLast: true };
+  yield 200 + problem.groups + (problem.traffic.length * problem.locations ** 2) / 10;
+  const cuts = cutsOnRoom(context, state);
+  const program = unlessTooLarge(() => new TrafficProgram(model, calls, regionOf, cuts, TRAFFIC.nonZeros));
+  if (!program) return { isLast: true };
+  const { mip, unit } = program;
+  const expected = linearWorkOf(mip, 0);
+  yield expected;
+  engine.reset();
+  const { status, bound, iterations, message, values } = await engine.solve(
+    mip,
+    linearLimitsOf(mip, TRAFFIC.work),
+  );
+  if (status === 'failed') state.engineFailed = message ?? status;
+  // On the smallest problems, the phase `placement` suggests a start with whole replicas.
+  const isSmall = (context.placementModel?.nonZeros ?? Infinity) <= PLACEMENT.quickCall.nonZeros[1];
+  if (values && status === 'optimal' && !isSmall)
+    state.regionShares = { regionOf, shares: program.sharesAt(values), counts: program.countsAt(values) };
+  // The engine computes this bound from the duals and the rows, so the tolerances of HiGHS cannot falsify it.
+  if ((status === 'optimal' || status === 'limit') && Number.isFinite(bound)) {
+    const score = scoreOf(problem, state.best);
+    const least = Math.ceil(bound * unit * (1 - ROUNDING));
+    const bounds = relaxationBounds(problem, least, score, 'with-calls');
+    if (isRefuted(levelsOf(problem, score).slice(0, 1), bounds)) state.engineFailed = FALSE_BOUND;
+    else raiseBounds(state, bounds);
+  }
+  return { isLast: true, work: linearWorkOf(mip, iterations) - expected };
+}
+
+/** The learned cuts on moves are many and dense, and would slow HiGHS down. */
+function cutsOnRoom({ model }: Context, { cuts }: State): Inequality[] {
+  return [...model.fixedCuts, ...cuts.filter(({ moves }) => moves === 0)];
 }
 
 /** `counts` are the nodes of a placement that costs less than the cutoff. Undefined if the program is too large. */

@@ -54,6 +54,19 @@ export class LatencyLimits {
     return latency >= 0 && latency <= Math.max(callLimit[call], delay(callerStart, calleeStart));
   }
 
+  /** For a call with reach `all`: a test of whether `allows` holds for any caller and callee, wherever they started. */
+  mayEnd(call: number): (caller: number, callee: number) => boolean {
+    const { delay, callLimit, callFrom, callTo } = this.#problem;
+    const callers = this.#countsOf(callFrom[call]);
+    const callees = this.#countsOf(callTo[call]);
+    let limit = callLimit[call];
+    for (const g of callers.keys()) for (const h of callees.keys()) limit = Math.max(limit, delay(g, h));
+    return (caller, callee) => {
+      const latency = delay(caller, callee);
+      return latency < 0 ? callers.has(caller) && callees.has(callee) : latency <= limit;
+    };
+  }
+
   /**
    * For a call with reach `nearest`: whether some callee is close enough to a caller that went from `start` to
    * `now`. The limit is relaxed to the caller's nearest callee at the start, if that was farther away.

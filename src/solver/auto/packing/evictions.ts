@@ -55,19 +55,25 @@ export class Evictions {
 
   /** Fixes the moves of some replicas. @param prefix these moves and those fixed before */
   fix(prefix: Schedule, replicas: readonly number[]): void {
-    const { problem, witness } = this.#packing;
-    const { resources, demand, groupWorkload, groupNode } = problem;
     this.prefix = prefix;
     for (const replica of replicas) {
       this.fixed[replica] = 1;
-      witness.fix(replica);
+      this.#packing.witness.fix(replica);
     }
-    this.free = problem.capacity.map((amount, at) => amount - problem.use[at]);
+    this.free = this.freeAfter(prefix);
+  }
+
+  /** The free capacity after some moves, [node * resources + resource]. */
+  freeAfter(prefix: Schedule): Float64Array {
+    const { problem } = this.#packing;
+    const { resources, demand, groupWorkload, groupNode } = problem;
+    const free = problem.capacity.map((amount, at) => amount - problem.use[at]);
     for (const [group, target, , count] of rowsOf(prefix))
       for (let k = 0; k < resources; k++) {
-        this.free[target * resources + k] -= count * demand[groupWorkload[group] * resources + k];
-        this.free[groupNode[group] * resources + k] += count * released(problem, group, k);
+        free[target * resources + k] -= count * demand[groupWorkload[group] * resources + k];
+        free[groupNode[group] * resources + k] += count * released(problem, group, k);
       }
+    return free;
   }
 
   #evictedTo(target: number, resource: number): number {

@@ -46,7 +46,7 @@ export function reachOf(given: Problem): Record<'admitted' | 'reach', Int32Array
 }
 
 /** No hop of a path that meets its limit may take longer than that limit. */
-function withHopsAsCalls(problem: Problem): Problem {
+export function withHopsAsCalls(problem: Problem): Problem {
   const hops = problem.paths
     .filter((path) => excessAtStart(problem, path) === 0)
     .flatMap(({ workloads, limit }) =>

@@ -4,13 +4,12 @@ import { Sum } from '../../ilp/sum.ts';
 import type { Mip } from '../../mip.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
+import { addMaster } from './master-rows.ts';
 import { groupsOf } from './rule-cuts.ts';
 import type { TiedGroups } from './tied-groups.ts';
 
 /** Only the largest groups are placed whole. The others fill the gaps about as well as if they were divisible. */
 const MOST_GROUPS = 20;
-/** The coefficients of a cut are rounded up to this many steps. */
-const CUT_STEPS = 2 ** 16;
 
 /**
  * The master problem with a region for each large group of tied workloads, as an integer program. The master alone pools
@@ -36,18 +35,12 @@ export class RegionProgram {
     cuts: readonly Inequality[],
     nonZeros: number,
   ) {
-    const { problem, columns } = fleet;
     const program = new Program(nonZeros);
+    const { point, cost } = addMaster(program, fleet, cuts);
     this.#fleet = fleet;
     this.#program = program;
-    const uppers = [...columns.map(({ most }) => most), problem.maxMoves, problem.maxSlots];
-    const lowers = [...columns.map(({ least }) => least), 1, 1];
-    this.#point = uppers.map((upper) => program.column(upper));
-    for (const [i, least] of lowers.entries()) program.atMost(new Sum().add(this.#point[i], -1), -least);
-    for (const cut of cuts) this.#addCut(cut);
+    this.#point = point;
     for (const tied of partitions) this.#addRegions(tied);
-    const prices = [...columns.map(({ nodes }) => problem.price[nodes[0]]), problem.alpha, problem.alpha];
-    const cost = prices.reduce((sum, price, i) => sum.add(this.#point[i], price), new Sum());
     this.mip = program.minimise(cost);
     this.unit = cost.commonFactor();
   }
@@ -128,17 +121,5 @@ export class RegionProgram {
     }
     this.#program.atMost(chosen, -1);
     return this.#program.amount([evicted]);
-  }
-
-  /** Rounds the coefficients up, which keeps the cut valid. */
-  #addCut({ nodes, moves, slots, least }: Inequality): void {
-    const coefficients = [...nodes, moves, slots];
-    const largest = Math.max(...coefficients);
-    const scale = coefficients.every(Number.isInteger) || largest === 0 ? 1 : CUT_STEPS / largest;
-    const row = coefficients.reduce(
-      (sum, one, i) => sum.add(this.#point[i], -Math.ceil(one * scale)),
-      new Sum(),
-    );
-    this.#program.atMost(row, -Math.floor(least * scale));
   }
 }
