@@ -44,6 +44,20 @@ test.each([
   expect(stranding.after).toBeLessThan(stranding.before + 0.03);
 });
 
+// Exchanges that ignore these limits gain 20 to 75 % less.
+test.each([
+  [{ maxSlots: 1 }, 12, 710, 185],
+  [{ maxSlots: 1 }, 12, 716, 275],
+  [{ maxSlots: 2 }, 10, 708, 185],
+  [{ maxMoves: 15 }, 12, 704, 240],
+])('exchanges find the saving within %o, on %i nodes with seed %i', async (limit, nodes, seed, gain) => {
+  const snapshot = fleetSnapshot(drawFleet(nodes, seed, { hasRules: true, cores: [2, 4, 8] }));
+  const made = await plan(snapshot, { ...RESERVED, ...limit });
+  const before = snapshot.nodes.reduce((total, { pricePerHour }) => total + Number(pricePerHour), 0);
+  expect(check(snapshot, made).violations).toEqual([]);
+  expect(730 * (before - Number(made.objective.levels[0].value))).toBeGreaterThan(gain);
+});
+
 test('a job that is stored after every short step closes with the same exchanges', async () => {
   const { snapshot, options } = nodeGroupsRequest(15007, 2);
   const { problem, strategy } = await prepared(snapshot, options);

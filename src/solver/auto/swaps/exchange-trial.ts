@@ -1,7 +1,7 @@
 /** One try of an exchange of nodes: packs the replicas onto the new fleet, and mends its reserve. */
 import type { ReservedProblem } from '../../reserve/scenarios.ts';
 import type { Task } from '../../task.ts';
-import { changeNodes } from '../packing/open-close.ts';
+import { changeNodes, sendHome } from '../packing/open-close.ts';
 import { orderMoves } from '../packing/order.ts';
 import type { Packing } from '../packing/packing.ts';
 import { offer, type State } from '../state.ts';
@@ -11,6 +11,7 @@ import type { NodeExchange } from './exchange-draws.ts';
 import { gather } from './gathering.ts';
 import { LossEstimate } from './loss-estimate.ts';
 import { Mending, PROMISING_MOVE_COST } from './mending.ts';
+import { hasMoveLimits } from './move-limits.ts';
 import { Swaps } from './swaps.ts';
 
 /** In a `hopeless` try, the replicas or their reserve were far from fitting, so that more patience would not help. */
@@ -54,6 +55,10 @@ function* pack(
 ): Task<number | undefined> {
   const { closed, opened, part, saving } = exchange;
   const { value, options, open } = packing;
+  // The plan's evictions may have used up the moves that the exchange needs.
+  if (hasMoveLimits(problem))
+    for (const [replica, home] of packing.replicas.home.entries())
+      if (open.has(home) && !closed.includes(home)) sendHome(packing, replica);
   if ((yield* changeNodes(packing, opened, closed)).length > 0) return undefined;
   const nodes = open.members.filter((node) => part.nodes.has(node));
   const estimate = new LossEstimate(problem, packing, nodes);

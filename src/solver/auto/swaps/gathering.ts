@@ -5,6 +5,7 @@ import type { Packing } from '../packing/packing.ts';
 import { GATHERING } from '../tuning.ts';
 import type { NodeSet } from './fleets.ts';
 import type { LossEstimate } from './loss-estimate.ts';
+import { hasMoveLimits } from './move-limits.ts';
 import type { Swaps } from './swaps.ts';
 
 export interface Gathering {
@@ -31,7 +32,9 @@ export function* gather(gathering: Gathering, limit: number): Task<boolean> {
   const { levels, mostLevels, givingUp, temperature, overload, risk } = GATHERING;
   const members = nodes.flatMap((node) => [...packing.stayers[node], ...packing.visitors[node]]);
   const steps = GATHERING.steps * members.length;
-  let level: Level = { temperature: temperature.first, overload: overload.first, risk: risk.most };
+  const thrift = hasMoveLimits(packing.problem) ? pick(packing.random, GATHERING.thrift) : 1;
+  const mostRisk = risk.most / thrift;
+  let level: Level = { temperature: temperature.first, overload: overload.first, risk: mostRisk };
   for (let done = 0; ; done++) {
     const overloaded = nodes.filter((node) => swaps.overloadOn(node) > 0);
     const isOver = done >= levels && overloaded.length === 0 && packing.value <= limit;
@@ -47,7 +50,7 @@ export function* gather(gathering: Gathering, limit: number): Task<boolean> {
     level = {
       temperature: Math.max(temperature.last, temperature.first * (1 - (done + 1) / levels)),
       overload: level.overload * overload.growth,
-      risk: packing.value > limit ? level.risk * risk.fall : Math.min(risk.most, level.risk * risk.rise),
+      risk: packing.value > limit ? level.risk * risk.fall : Math.min(mostRisk, level.risk * risk.rise),
     };
     packing.evaluations += 3 * steps;
     yield packing.takeWork();
