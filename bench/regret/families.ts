@@ -2,10 +2,12 @@
 import type { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { cloudApplications } from '../../test/generate/cloud-applications.ts';
 import { drawFleet, fleetSnapshot } from '../../test/generate/fleet.ts';
 import { nodeGroupsRequest } from '../../test/generate/node-groups.ts';
 import { poolCluster } from '../../test/generate/pools.ts';
 import { afterPlainDrain } from '../pools/plain-drain.ts';
+import { groupSearch } from './group-search.ts';
 
 export interface Request {
   readonly snapshot: Snapshot;
@@ -49,4 +51,10 @@ export const FAMILIES: Readonly<Record<string, Family>> = {
   'one-type': catalog(1),
   'two-types': catalog(2),
   'any-types': catalog(),
+  clouds: {
+    count: 10,
+    requestOf: (seed) => cloudApplications(seed),
+    rival: (request, plan) => groupSearch(request, { start: plan }),
+    isByObjective: true,
+  },
 };
