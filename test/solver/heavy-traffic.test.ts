@@ -2,12 +2,16 @@ import { expect, test } from 'vitest';
 import { groupSearch } from '../../bench/regret/group-search.ts';
 import { startFrom } from '../../src/model/options/from.ts';
 import { memoized } from '../../src/model/values/memoized.ts';
+import { Context } from '../../src/solver/auto/context.ts';
 import { Annealing } from '../../src/solver/auto/packing/anneal.ts';
 import { removeOverload } from '../../src/solver/auto/packing/node-search.ts';
 import { Packing } from '../../src/solver/auto/packing/packing.ts';
 import { replicasOf } from '../../src/solver/auto/packing/replicas.ts';
+import { pipeline } from '../../src/solver/auto/pipeline.ts';
+import { trafficBoundStage } from '../../src/solver/auto/program-bounds.ts';
 import { selectionModel } from '../../src/solver/auto/selection/master.ts';
 import { blendsOf } from '../../src/solver/auto/selection/measures.ts';
+import { initialState } from '../../src/solver/auto/state.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { unsolved } from '../../src/solver/mip-result.ts';
 import { Rng } from '../../src/solver/rng.ts';
@@ -87,6 +91,21 @@ test('a blend sees that two node shapes cannot lend each other their spare resou
   const [blend] = blendsOf(model, [[0, 1]]);
   // The pooled resources would hold ten such replicas.
   expect(blend(problem.capacity, 0) + blend(problem.capacity, problem.resources)).toBeLessThanOrEqual(4);
+});
+
+test('a bound with too many prices to look up takes nothing from the budget', async () => {
+  const hosts = Array.from({ length: 120 }, (_, n) => `host-${n}`);
+  const snapshot = {
+    nodes: hosts.map((name) => ({ name, location: name, pricePerHour: 1, allocatable: { cpu: 4 } })),
+    workloads: hosts.map((node) => ({ name: `on-${node}`, requests: { cpu: 1 }, replicas: [{ node }] })),
+    calls: hosts.flatMap((from, n) =>
+      hosts.slice(n + 1, n + 11).map((to) => ({ from: `on-${from}`, to: `on-${to}`, stress: '1M' })),
+    ),
+    trafficPrices: hosts.slice(1).map((to) => ({ from: hosts[0], to, pricePerGB: 0.1 })),
+  };
+  const { problem } = await prepare(snapshot, {}, 'test');
+  const context = new Context(problem, engine, false, pipeline);
+  expect(await Array.fromAsync(trafficBoundStage(context, initialState(problem)))).toEqual([]);
 });
 
 test.each([

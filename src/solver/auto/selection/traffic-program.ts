@@ -57,7 +57,6 @@ export class TrafficProgram {
     const { fleet } = model;
     const { problem, columns } = fleet;
     const program = new Program(nonZeros);
-    program.effort((problem.traffic.length + problem.callFrom.length) * problem.locations ** 2);
     const { point, cost } = addMaster(program, fleet, cuts);
     this.#fleet = fleet;
     this.#program = program;
