@@ -115,6 +115,12 @@ test.each([
   expect(Number(levelOf(await defaultPlan(seed)).value)).toBeLessThan(1.02 * best);
 });
 
+test('a plan of one slot gathers services although room is scarce', { tags: 'slow' }, async () => {
+  // Version 0.14 reached 6.80. With a limit on the traffic that room may cost, the search ended above 10.
+  const plan = await planOf(cloudApplications(902, 24).snapshot, { maxSlots: 1 }, engine);
+  expect(Number(levelOf(plan).value)).toBeLessThan(6.81);
+});
+
 test('the bound counts the traffic that cheap nodes in another cloud would cause', {
   tags: 'slow',
 }, async () => {

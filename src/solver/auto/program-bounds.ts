@@ -125,7 +125,8 @@ export async function* trafficBoundStage(
   if (status === 'failed') state.engineFailed = message ?? status;
   // On the smallest problems, the phase `placement` suggests a start with whole replicas.
   const isSmall = (context.placementModel?.nonZeros ?? Infinity) <= PLACEMENT.quickCall.nonZeros[1];
-  if (values && status === 'optimal' && !isSmall)
+  // The solution counts on room that replicas leave, which a plan of one slot cannot use.
+  if (values && status === 'optimal' && !isSmall && problem.maxSlots > 1)
     state.regionShares = { regionOf, shares: program.sharesAt(values), counts: program.countsAt(values) };
   // The engine computes this bound from the duals and the rows, so the tolerances of HiGHS cannot falsify it.
   if ((status === 'optimal' || status === 'limit') && Number.isFinite(bound)) {
