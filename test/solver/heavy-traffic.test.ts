@@ -8,7 +8,7 @@ import { removeOverload } from '../../src/solver/auto/packing/node-search.ts';
 import { Packing } from '../../src/solver/auto/packing/packing.ts';
 import { replicasOf } from '../../src/solver/auto/packing/replicas.ts';
 import { pipeline } from '../../src/solver/auto/pipeline.ts';
-import { trafficBoundStage } from '../../src/solver/auto/program-bounds.ts';
+import { trafficBoundStage, trafficRegions } from '../../src/solver/auto/program-bounds.ts';
 import { selectionModel } from '../../src/solver/auto/selection/master.ts';
 import { blendsOf } from '../../src/solver/auto/selection/measures.ts';
 import { initialState } from '../../src/solver/auto/state.ts';
@@ -108,6 +108,13 @@ test('a bound with too many prices to look up takes nothing from the budget', as
   expect(await Array.fromAsync(trafficBoundStage(context, initialState(problem)))).toEqual([]);
 });
 
+test('a cluster that leaves a Worker no memory for HiGHS gets no bound with traffic', async () => {
+  const regionsOn = async (nodes: number) =>
+    trafficRegions((await prepare(cloudApplications(7, nodes).snapshot, {}, 'test')).problem);
+  expect(await regionsOn(80)).toContain(1);
+  expect(await regionsOn(750)).toBeUndefined();
+});
+
 test.each([
   [103, 10.78],
   [107, 10.85],
@@ -116,7 +123,7 @@ test.each([
 });
 
 test('a plan of one slot gathers services although room is scarce', { tags: 'slow' }, async () => {
-  // Version 0.14 reached 6.80. With a limit on the traffic that room may cost, the search ended above 10.
+  // With a limit on the traffic that room may cost, the search ended above 10.
   const plan = await planOf(cloudApplications(902, 24).snapshot, { maxSlots: 1 }, engine);
   expect(Number(levelOf(plan).value)).toBeLessThan(6.81);
 });

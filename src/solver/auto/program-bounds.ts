@@ -26,9 +26,17 @@ const REGIONS = { nonZeros: 4000, callbacks: 40 };
 /**
  * Limits of the linear program with traffic. Regions are merged until the calls have at most `pairs` pairs of them,
  * which leaves room for the other rows. With more locations, each is usually a single host. Building it looks up
- * each call's price and limit for each pair of locations, at most `lookups` times.
+ * each call's price and limit for each pair of locations, at most `lookups` times. Beside more `groups`, a Worker has
+ * no memory left for HiGHS.
  */
-const TRAFFIC = { nonZeros: 150_000, pairs: 50_000, locations: 128, lookups: 7_500_000, work: 1_500_000 };
+const TRAFFIC = {
+  nonZeros: 150_000,
+  pairs: 50_000,
+  locations: 128,
+  lookups: 7_500_000,
+  groups: 5000,
+  work: 1_500_000,
+};
 const EXPECTED_WORK = 50_000;
 /** Allows for the tolerances of HiGHS. */
 const ROUNDING = 1e-7;
@@ -87,12 +95,13 @@ export async function* regionBoundStage(
 
 /**
  * The regions of the bound with traffic, [location]. Undefined without traffic prices or a second region, and where the
- * program would miss a cost or some nodes, or take too long to build.
+ * program would miss a cost or some nodes, or be too large.
  */
 export function trafficRegions(problem: Problem): number[] | undefined {
   const { communication, surcharge, unlisted, locations, traffic, callFrom } = problem;
   if (!communication?.billed || surcharge > 0 || unlisted || locations > TRAFFIC.locations) return undefined;
-  if ((traffic.length + callFrom.length) * locations ** 2 > TRAFFIC.lookups) return undefined;
+  const lookups = (traffic.length + callFrom.length) * locations ** 2;
+  if (lookups > TRAFFIC.lookups || problem.groups > TRAFFIC.groups) return undefined;
   const regionOf = regionsOf(problem, Math.sqrt(TRAFFIC.pairs / traffic.length));
   return regionOf.includes(1) ? regionOf : undefined;
 }
