@@ -45,7 +45,8 @@ async function overloadedPacking(further) {
     nodes: [node('closing', 'east', 9), node('far', 'west', 1), node('full', 'east', 1), ...further],
     workloads: [
       workload('api', 2, 'closing'),
-      workload('other', 1, 'far', false),
+      // With only one movable replica, a plan has one slot, and its traffic no limit.
+      workload('other', 1, 'far'),
       workload('store', 3, 'full', false),
     ],
     calls: [{ from: 'api', to: 'store', stress: '100M' }],
