@@ -1,7 +1,9 @@
 import { forbiddenRestarts } from '../../src/model/snapshot/restarts.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { type ClusterState, prepareLive, pricesOf } from '../cluster/source.ts';
+import { prepareLive } from '../cluster/live.ts';
+import { pricesOf } from '../cluster/prices.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import { Gatekeeper } from '../execute/gate/gatekeeper.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
 import { listServices } from '../execute/objects/services.ts';

@@ -7,7 +7,7 @@ import { countOfShare } from '../../src/model/values/share.ts';
 import { someOf } from '../../src/planning/report/wording.ts';
 import { podKey } from '../../src/rules/pod-key.ts';
 import type { Kube } from '../cluster/kube.ts';
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import { closeNode } from '../execute/nodes/emptied.ts';
 import type { PoolBudgets } from '../execute/nodes/pool-budgets.ts';
 import { isClosing } from '../execute/objects/emptied-label.ts';

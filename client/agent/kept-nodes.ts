@@ -1,7 +1,7 @@
 /** The nodes that plans leave alone because of what the agent observes. Its own plans and an alert's use this one list. */
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Kube } from '../cluster/kube.ts';
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import { PoolBudgets } from '../execute/nodes/pool-budgets.ts';
 import { wasUncordoned } from '../execute/objects/emptied-label.ts';
 import { blockedNodes } from './budgets.ts';

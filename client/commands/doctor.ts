@@ -1,5 +1,8 @@
+import { sayCluster } from '../cluster/connect.ts';
+import { CLUSTER_FLAGS, CLUSTER_HELP } from '../cluster/flags.ts';
 import { Kube } from '../cluster/kube.ts';
-import { CLUSTER_FLAGS, CLUSTER_HELP, pricesOf, sayCluster, seen } from '../cluster/source.ts';
+import { pricesOf } from '../cluster/prices.ts';
+import { seen } from '../cluster/source.ts';
 import { diagnose } from '../doctor/diagnose.ts';
 import { examine } from '../doctor/examine.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';

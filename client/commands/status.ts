@@ -1,9 +1,10 @@
 import { agentStatus, statusText } from '../agent/status.ts';
 import { isAgentPaused } from '../agent/stop-switch.ts';
 import { throwUnless } from '../cluster/api-error.ts';
+import { sayCluster } from '../cluster/connect.ts';
+import { CONNECTION_FLAGS } from '../cluster/flags.ts';
 import { Kube } from '../cluster/kube.ts';
 import { listAll } from '../cluster/resources.ts';
-import { CONNECTION_FLAGS, sayCluster } from '../cluster/source.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { shieldedNodes } from '../execute/nodes/shield.ts';

@@ -1,4 +1,7 @@
-import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, sayCluster, seen } from '../cluster/source.ts';
+import { sayCluster } from '../cluster/connect.ts';
+import { CLUSTER_FLAGS, CLUSTER_HELP } from '../cluster/flags.ts';
+import { seen } from '../cluster/source.ts';
+import { assumedBy } from '../cluster/state.ts';
 import { hasOutstayed } from '../execute/objects/emptied-label.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';

@@ -1,8 +1,9 @@
 import type { Pod } from 'kubernetes-types/core/v1';
+import { sayCluster } from '../cluster/connect.ts';
+import { CONNECTION_FLAGS } from '../cluster/flags.ts';
 import { Kube } from '../cluster/kube.ts';
 import { Mirror } from '../cluster/mirror.ts';
 import { listPath } from '../cluster/resources.ts';
-import { CONNECTION_FLAGS, sayCluster } from '../cluster/source.ts';
 import { currentObjects } from '../cluster/watch-cache.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';

@@ -1,4 +1,4 @@
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import { blockingBudgets } from './budgets.ts';
 import { type Finding, SEVERITIES } from './finding.ts';
 import { clusterAutoscalers, deschedulers, karpenterNodes, nodesLeftToKarpenter } from './node-movers.ts';

@@ -8,7 +8,7 @@ import { collectServices } from '../cluster/add-ons.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { type ClusterState, read } from '../cluster/source.ts';
+import { type ClusterState, read } from '../cluster/state.ts';
 import { gateApi } from '../execute/gate/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { isSweeperAlive, sweptNamespaces } from '../execute/journal/sweeper-lease.ts';

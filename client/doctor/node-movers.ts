@@ -1,6 +1,6 @@
 import type { PodSpec } from 'kubernetes-types/core/v1';
 import { leftToKarpenter } from '../../src/planning/report/left-to-karpenter.ts';
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import type { Finding } from './finding.ts';
 
 type Cluster = Pick<ClusterState, 'collected'>;

@@ -2,7 +2,7 @@ import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { sumOfPrices } from '../../src/planning/report/wording.ts';
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import { unsupported } from '../execute/plan/capabilities.ts';
 import type { Finding } from './finding.ts';
 

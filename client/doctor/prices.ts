@@ -1,4 +1,4 @@
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import type { Finding } from './finding.ts';
 
 /** Nodes without a price. `plan` and the agent estimate one from the node's size. */

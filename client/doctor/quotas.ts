@@ -1,7 +1,7 @@
 import { namespaceFacts } from '../../src/model/check/namespace-facts.ts';
 import { readableUnits } from '../../src/model/quantity.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import type { Finding } from './finding.ts';
 
 /** Quotas without room for a surge pod, by the checker's rule. */

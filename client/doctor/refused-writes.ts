@@ -1,7 +1,7 @@
 import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import type { Kube } from '../cluster/kube.ts';
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import { gateApi } from '../execute/gate/gate.ts';
 import { listServices } from '../execute/objects/services.ts';
 import { unsupported } from '../execute/plan/capabilities.ts';

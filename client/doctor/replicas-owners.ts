@@ -1,5 +1,5 @@
 import { type ReplicasOwner, replicasOwner } from '../../src/kubernetes/workloads/replicas-owner.ts';
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import type { Finding } from './finding.ts';
 
 const ADOPTED = 'its pods move by adoption, which does not change the replica count';

@@ -1,6 +1,6 @@
 import { ObjectIndex } from '../../src/planning/object-index.ts';
 import { byProtection, PROTECTION_ADVICE, unprotectedWorkloads } from '../../src/planning/unprotected.ts';
-import type { ClusterState } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import type { Finding } from './finding.ts';
 
 /** Movable workloads behind a Service that can lose requests when a pod is replaced. */

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { peek, previewOf } from '../../src/input/bytes.ts';
-import { pricesFrom } from '../cluster/source.ts';
+import { pricesFrom } from '../cluster/prices.ts';
 import { dataFilesIn, visitFiles } from '../input/files.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { PlanValues } from './arguments.ts';

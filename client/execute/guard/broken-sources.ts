@@ -3,7 +3,7 @@ import { brokenNodesIn } from '../../../src/planning/broken-nodes.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { collect, collectedFrom } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { read } from '../../cluster/source.ts';
+import { read } from '../../cluster/state.ts';
 import { Failure } from '../../terminal/failure.ts';
 import type { BatchContext, RunContext } from '../context/context.ts';
 import { type Group, stopsFirst } from '../groups/group.ts';

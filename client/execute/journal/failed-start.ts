@@ -7,7 +7,7 @@ import type { Move } from '../../../src/model/plan.ts';
 import { ownerKey } from '../../../src/model/replicas/owners.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
 import { podKey } from '../../../src/rules/pod-key.ts';
-import type { ClusterState } from '../../cluster/source.ts';
+import type { ClusterState } from '../../cluster/state.ts';
 import { containersOf } from '../objects/copy.ts';
 import { controllerOf, isReady, nameOf, statusesOf } from '../objects/pods.ts';
 import type { FailedStart } from './records.ts';

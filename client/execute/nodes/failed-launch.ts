@@ -6,7 +6,7 @@ import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { collect } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { readLive } from '../../cluster/source.ts';
+import { readLive } from '../../cluster/live.ts';
 import { Failure } from '../../terminal/failure.ts';
 import type { RunContext } from '../context/context.ts';
 import { type Approval, approvalOf } from '../journal/approval.ts';

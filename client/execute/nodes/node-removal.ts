@@ -5,7 +5,7 @@ import { REMOVABLE } from '../../../src/kubernetes/pins/annotations.ts';
 import { retentions } from '../../../src/model/scheduling/retentions.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { Collected, collectedFrom } from '../../cluster/collect.ts';
-import { read } from '../../cluster/source.ts';
+import { read } from '../../cluster/state.ts';
 import { currentObjects } from '../../cluster/watch-cache.ts';
 import type { RunContext } from '../context/context.ts';
 import { getNode } from '../objects/nodes.ts';

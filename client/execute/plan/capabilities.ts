@@ -8,7 +8,7 @@ import { unreachedNodes } from '../../../src/model/scheduling/borders.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
 import { podKey } from '../../../src/rules/pod-key.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import type { ClusterState } from '../../cluster/source.ts';
+import type { ClusterState } from '../../cluster/state.ts';
 import { hasPolicies } from '../../install/apply.ts';
 import { type Group, groupFor, hashLabelOf, stopsFirst, unsupportedCause } from '../groups/group.ts';
 import { podsByName } from '../objects/lookup.ts';

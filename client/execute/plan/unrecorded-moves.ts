@@ -5,7 +5,7 @@ import { ownerKey } from '../../../src/model/replicas/owners.ts';
 import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
 import { podKey } from '../../../src/rules/pod-key.ts';
-import type { ClusterState } from '../../cluster/source.ts';
+import type { ClusterState } from '../../cluster/state.ts';
 import type { RunSpec } from '../journal/records.ts';
 import { podsByName } from '../objects/lookup.ts';
 import { moveOf } from '../objects/pods.ts';

@@ -12,7 +12,7 @@ import { boundSlots, type LaterCheck, laterCheck } from '../../../src/rules/late
 import { afterSlots } from '../../../src/rules/slot-check.ts';
 import type { Carried } from '../../../src/rules/under-rules.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { type ClusterState, withPoolLabels } from '../../cluster/source.ts';
+import { type ClusterState, withPoolLabels } from '../../cluster/state.ts';
 import { embedded } from '../../planner/embedded.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { approve } from '../journal/approval.ts';

@@ -1,6 +1,6 @@
 /** A plan holds on its own cluster, and every route refuses it once the cluster breaks one of its rules. */
 import { expect, test } from 'vitest';
-import { assumedBy } from '../../../client/cluster/source.ts';
+import { assumedBy } from '../../../client/cluster/state.ts';
 import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';

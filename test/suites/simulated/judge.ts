@@ -1,6 +1,6 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { collect } from '../../../client/cluster/collect.ts';
-import { read } from '../../../client/cluster/source.ts';
+import { read } from '../../../client/cluster/state.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import { appOf, isUnschedulable, isUp, MINUTE, nameOf } from './cluster.ts';
 import { DAY, HOUR } from './events.ts';

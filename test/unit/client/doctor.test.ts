@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { collectedFrom } from '../../../client/cluster/collect.ts';
-import { type ClusterState, read } from '../../../client/cluster/source.ts';
+import { type ClusterState, read } from '../../../client/cluster/state.ts';
 import { blockingBudgets } from '../../../client/doctor/budgets.ts';
 import { diagnose } from '../../../client/doctor/diagnose.ts';
 import type { Finding } from '../../../client/doctor/finding.ts';

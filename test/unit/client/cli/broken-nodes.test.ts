@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Pseudonyms } from '../../../../client/anonymous/pseudonyms.ts';
 import { anonymized } from '../../../../client/anonymous/snapshot.ts';
-import { assumedBy } from '../../../../client/cluster/source.ts';
+import { assumedBy } from '../../../../client/cluster/state.ts';
 import { plan as planOf } from '../../../../client/library.ts';
 import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
 import type { Plan } from '../../../../src/model/plan.ts';

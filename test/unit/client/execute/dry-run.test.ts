@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ApiError } from '../../../../client/cluster/api-error.ts';
 import { collect } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/source.ts';
+import { read } from '../../../../client/cluster/state.ts';
 import { refusedWrites, tryMoves } from '../../../../client/doctor/refused-writes.ts';
 import { approve } from '../../../../client/execute/journal/approval.ts';
 import { runSpecOf } from '../../../../client/execute/plan/run-spec.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { collectedFrom } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/source.ts';
+import { read } from '../../../../client/cluster/state.ts';
 import { approve } from '../../../../client/execute/journal/approval.ts';
 import { batchesOf } from '../../../../client/execute/plan/batches.ts';
 import { repair } from '../../../../client/execute/plan/repair.ts';

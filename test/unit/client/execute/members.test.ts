@@ -2,7 +2,7 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { expect, test } from 'vitest';
 import { collect } from '../../../../client/cluster/collect.ts';
 import { Mirror } from '../../../../client/cluster/mirror.ts';
-import { read } from '../../../../client/cluster/source.ts';
+import { read } from '../../../../client/cluster/state.ts';
 import type { BatchContext } from '../../../../client/execute/context/context.ts';
 import { nextSteps } from '../../../../client/execute/decide/next-steps.ts';
 import type { Group } from '../../../../client/execute/groups/group.ts';

@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { closeNodes } from '../../../../client/agent/jobs.ts';
 import type { RunPolicy } from '../../../../client/between/run-policy.ts';
 import { collect } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/source.ts';
+import { read } from '../../../../client/cluster/state.ts';
 import type { RunContext } from '../../../../client/execute/context/context.ts';
 import { endRun, savingSoFar } from '../../../../client/execute/end-run.ts';
 import { finish } from '../../../../client/execute/finish.ts';

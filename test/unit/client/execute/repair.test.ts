@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { validatePlan } from '../../../../client/agent/validate-plan.ts';
 import { collectedFrom } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/source.ts';
+import { read } from '../../../../client/cluster/state.ts';
 import { type Approval, approve } from '../../../../client/execute/journal/approval.ts';
 import { batchesOf } from '../../../../client/execute/plan/batches.ts';
 import { repair } from '../../../../client/execute/plan/repair.ts';
