@@ -13,6 +13,7 @@ import { openapiText } from '../../../scripts/openapi.ts';
 import { startServeProcess } from '../../unit/server/serve-process.ts';
 import { createDatabase, startPostgres } from '../postgres/instance.ts';
 import { ask } from './inputs.ts';
+import { storeFacts } from './record-facts.ts';
 
 const release = process.argv[2];
 const options = { workLimit: 50_000 };
@@ -26,13 +27,15 @@ function save(name: string, content: object): void {
   writeFileSync(file, bytes, { flag: 'wx' });
 }
 
-/** Fills a server, and kills it during a job. @returns what `expectReleasedAnswers` reads */
-async function useServer(flags: string[]): Promise<object> {
+/** Fills a server, and kills it during a job. Saves its responses in `folder`. */
+async function useServer(folder: string, flags: string[]): Promise<void> {
   const key = `${execFileSync(process.execPath, ['client/kubectl-restow.ts', 'first-key', ...flags])}`.trim();
-  const server = await startServeProcess({ port: await freePort(), state: '', flags, env: { KEYS: 'on' } });
+  const env = { KEYS: 'on', RETENTION: 'full' };
+  const server = await startServeProcess({ port: await freePort(), state: '', flags, env });
   const headers = { Authorization: `Bearer ${key}` };
   const send = (method: string, path: string, body?: object, more = {}) =>
     ask(method, server.url + path, body, { ...headers, ...more });
+  const facts = await storeFacts(send);
   const [shop, bill, broken] = ['boutique', 'bill', 'broken'].map((name) => `/v1/deployments/${name}`);
   const snapshot = readJson('examples/shop/snapshot.json');
   const agentLimits = { options: { maxMoves: 2 }, recentlyMoved: ['default/web'], repairs: true };
@@ -58,17 +61,18 @@ async function useServer(flags: string[]): Promise<object> {
   const openJob = (await send('POST', '/v1/jobs', longer, { Prefer: 'wait=0' })).id;
   process.kill(server.pid() as number, 'SIGKILL');
   await server.stop();
-  return { at: new Date().toISOString(), key, openJob, agentLimits, responses };
+  save(`${folder}/responses.json`, { at: new Date().toISOString(), key, openJob, agentLimits, responses });
+  save(`${folder}/facts.json.gz`, Buffer.from(JSON.stringify(facts)));
 }
 
 async function recordDatabases(): Promise<void> {
   const data = mkdtempSync(join(tmpdir(), 'restow-record-'));
-  save(`serve-data-${release}/responses.json`, await useServer(['--data', data]));
+  await useServer(`serve-data-${release}`, ['--data', data]);
   for (const file of ['restow.sqlite', 'restow.sqlite-wal'])
     save(`serve-data-${release}/${file}.gz`, readFileSync(join(data, file)));
   rmSync(data, { recursive: true });
   const database = await createDatabase((await startPostgres()).url);
-  save(`postgres-data-${release}/responses.json`, await useServer(['--database', database]));
+  await useServer(`postgres-data-${release}`, ['--database', database]);
   const pgDump = globSync('/usr/lib/postgresql/*/bin/pg_dump').sort().at(-1) ?? 'pg_dump';
   save(`postgres-data-${release}/dump.sql.gz`, execFileSync(pgDump, ['--inserts', '--no-owner', database]));
 }

@@ -1,0 +1,2 @@
+crossRegions: true
+unpin: [only-copy]
