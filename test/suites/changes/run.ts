@@ -1,0 +1,79 @@
+/**
+ * `npm run suite -- changes [FOLDER…]` asks two versions the same questions. It lists each new refusal, each newly
+ * unmet goal and each saving that differs by over 2%, and fails unless `ordered.ts` expects it. Needs the git history.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { PREVIOUS } from '../released/releases.ts';
+import type { Answer } from './answer.ts';
+import { differenceOf } from './differences.ts';
+import { drawnInputs, type Input, inputsIn } from './inputs.ts';
+import { ORDERED_CHANGES } from './ordered.ts';
+import { furtherQuestions, PLAN_FLAGS, type Question } from './questions.ts';
+import { Version } from './version.ts';
+
+const { values, positionals: paths } = parseArgs({
+  allowPositionals: true,
+  options: {
+    from: { type: 'string', default: PREVIOUS },
+    to: { type: 'string', default: join(import.meta.dirname, '../../..') },
+    seed: { type: 'string', default: '0' },
+    // Nine seeds give every naming, platform, number of zones and layout of a sheet.
+    count: { type: 'string', default: process.env['RESTOW_LONG'] ? '60' : '9' },
+    only: { type: 'string', default: '' },
+    'work-limit': { type: 'string', default: '100000' },
+    keep: { type: 'string' },
+  },
+});
+
+const scratch = mkdtempSync(join(tmpdir(), 'restow-changes-'));
+const versions = [values.from, values.to].map((name) => new Version(name, scratch));
+process.once('exit', () => {
+  for (const version of versions) version.stop();
+  rmSync(scratch, { recursive: true });
+});
+const ordered = values.from === PREVIOUS ? ORDERED_CHANGES : [];
+const tally = { same: 0, ordered: 0, unordered: 0, refusedBefore: 0 };
+
+/** Prints how the versions differ on one question. @returns the earlier answer, or a refusal by either version */
+async function compare(input: Input, question: Question, flags: readonly string[]): Promise<Answer> {
+  const { name, file, prices } = input;
+  const args = ['plan', file, ...(prices ? ['--prices', prices] : []), ...flags];
+  args.push('--work-limit', values['work-limit']);
+  const [before, after] = await Promise.all(
+    versions.map((version) => version.ask(args, prices ? [file, prices] : [file])),
+  );
+  const difference = differenceOf(before, after);
+  if (!difference) {
+    tally['refusal' in before ? 'refusedBefore' : 'same']++;
+    return before;
+  }
+  const order = ordered.find(
+    ({ inputs, questions = [question], kinds }) =>
+      inputs.test(name) && questions.includes(question) && kinds.includes(difference.kind),
+  );
+  tally[order ? 'ordered' : 'unordered']++;
+  const line = `${name}, ${question}: ${difference.kind}: ${difference.detail.slice(0, 240)}`;
+  console.log(order ? `ok      ${line} (${order.reason})` : `CHANGED ${line}`);
+  if (!order && (values.keep || paths.length > 0)) console.log(`        restow ${args.join(' ')}`);
+  // One refusal of an input is enough, because the other questions would repeat it.
+  return 'refusal' in after ? after : before;
+}
+
+const inputs =
+  paths.length > 0
+    ? paths.flatMap(inputsIn)
+    : drawnInputs(Number(values.seed), Number(values.count), values.keep ?? scratch);
+for (const input of inputs.filter(({ name }) => new RegExp(values.only).test(name))) {
+  const answer = await compare(input, 'plan', PLAN_FLAGS);
+  if ('refusal' in answer || input.prices) continue;
+  for (const [question, flags] of furtherQuestions(input, answer)) await compare(input, question, flags);
+}
+for (const version of versions) version.stop();
+console.log(
+  `${tally.same} answers are the same, ${tally.ordered} changed as ordered, and ${values.from} refuses ${tally.refusedBefore}`,
+);
+console.log(`${tally.same + tally.ordered} passed, ${tally.unordered} failed`);
+if (tally.unordered > 0 || tally.same + tally.ordered === 0) process.exitCode = 1;
