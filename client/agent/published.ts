@@ -1,11 +1,10 @@
 /** The active agent's latest report and figures, kept in a ConfigMap so that every pod behind the Service can serve them. */
 
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { upgradePlan } from '../../src/model/upgrade/plan.ts';
-import { upgradeWarning } from '../../src/model/upgrade/warnings.ts';
 import type { BillHistory } from '../../src/planning/realized-saving.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { forAgent } from '../../src/planning/report/reader.ts';
+import { upgradeReport } from '../../src/planning/upgrade-report.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import { type Kube, METADATA_ONLY } from '../cluster/kube.ts';
 import { NAMESPACE } from '../execute/objects/names.ts';
@@ -95,7 +94,7 @@ function abridged(report: Report): Report {
     steps: report.steps.map(({ plan: _, ...step }) => step),
     nodes: report.nodes.map((node) => ({ ...node, pods: [] })),
     caveats: [...report.caveats, message],
-    risks: [...(report.risks ?? []), { code: 'abridged', source: 'input', message }],
+    risks: [...report.risks, { code: 'abridged', source: 'input', message }],
   };
 }
 
@@ -112,9 +111,6 @@ export async function publishedReport(kube: Kube): Promise<Report | undefined> {
   const { report, figures = '{}' } = await publishedData(kube);
   if (!report) return undefined;
   const { mode = 'report' }: Partial<Figures> = JSON.parse(figures);
-  const saved: Report = JSON.parse(gunzipSync(Buffer.from(report, 'base64')).toString());
-  return forAgent(
-    { ...saved, plan: upgradePlan(saved.plan), warnings: saved.warnings.map(upgradeWarning) },
-    mode,
-  );
+  const saved = JSON.parse(gunzipSync(Buffer.from(report, 'base64')).toString());
+  return forAgent(upgradeReport(saved), mode);
 }

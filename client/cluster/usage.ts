@@ -75,18 +75,20 @@ export function parseUsageWindow(text: string): number | undefined {
   return length >= 300_000 && length <= 366 * DAY_MS ? length : undefined;
 }
 
-const histories = new WeakMap<UsageSettings, { at: number; objects: JsonRecord[] }>();
-
 /** As `usageHistory`. The queries are heavy and their results change slowly, so the same settings reuse them for an hour. */
-export async function recentUsageHistory(settings: UsageSettings, warn: Warn): Promise<JsonRecord[]> {
-  const known = histories.get(settings);
-  if (known && performance.now() - known.at < DAY_MS / 24) return known.objects;
+export async function recentUsageHistory(
+  kube: Kube,
+  settings: UsageSettings,
+  warn: Warn,
+): Promise<JsonRecord[]> {
+  const known = kube.usageHistory;
+  if (known?.settings === settings && performance.now() - known.at < DAY_MS / 24) return known.objects;
   let isWhole = true;
   const objects = await usageHistory(settings, (text) => {
     isWhole = false;
     warn(text);
   });
-  if (isWhole) histories.set(settings, { at: performance.now(), objects });
+  if (isWhole) kube.usageHistory = { settings, at: performance.now(), objects };
   return objects;
 }
 

@@ -8,9 +8,9 @@ import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { readPlanRequest } from '../../src/model/read-request.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { Report } from '../../src/planning/report/format.ts';
-import { listedMoves } from '../../src/planning/report/moves.ts';
+import { Report, type SavedReport } from '../../src/planning/report/format.ts';
 import { reportOn } from '../../src/planning/report/report.ts';
+import { upgradeReport } from '../../src/planning/upgrade-report.ts';
 import { revealed } from '../anonymous/pseudonyms.ts';
 import { CLUSTER_FLAGS } from '../cluster/flags.ts';
 import { seenForPlanning } from '../cluster/source.ts';
@@ -135,7 +135,7 @@ function reportIn(document: JsonRecord, plan: Plan): Report | undefined {
   const issue = Report.safeParse(report).error?.issues.find(({ code }) => code !== 'unrecognized_keys');
   if (issue)
     throw new Failure(`this version cannot read the report: /${issue.path.join('/')}: ${issue.message}`, 2);
-  return report as Report;
+  return upgradeReport(report as SavedReport);
 }
 
 async function snapshotFor({ options }: Plan, values: Values, terminal: Terminal): Promise<Snapshot> {
@@ -168,7 +168,7 @@ function reportText(report: Report, width: number, isWide: boolean): string {
     return paragraphs([
       texts(screenTop(report, width, false)),
       locationTable(report),
-      moveTable(listedMoves(report)),
+      moveTable(report.moves),
     ]);
   const risks = texts(riskLines(report, width))
     .map((text) => `${text}\n`)

@@ -15,7 +15,7 @@ const NAMES_LENGTH = 400;
 /** A move whose reason needs the snapshot has none. */
 export function movesOf(plan: Plan): ListedMove[] {
   const reasonOf = nodeReasons(plan);
-  return listedMoves({ plan }).map((move) => ({ ...move, reason: reasonOf(move)?.message }));
+  return listedMoves(plan).map((move) => ({ ...move, reason: reasonOf(move)?.message }));
 }
 
 function factsOf(plan: Plan): [label: string, text: string][] {

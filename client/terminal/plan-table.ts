@@ -10,7 +10,7 @@ import { hourly, pendingLines, percent } from '../../src/planning/report/wording
 import { textTable } from './text-table.ts';
 
 /** Every move and remark, for `-o wide`. */
-export function planDetails(plan: Plan, moves: readonly ListedMove[] = listedMoves({ plan })): string {
+export function planDetails(plan: Plan, moves: readonly ListedMove[] = listedMoves(plan)): string {
   return paragraphs([
     [`Solver    ${statusOf(plan)}`, `Options   ${optionsOf(plan)}`],
     moveTable(moves),

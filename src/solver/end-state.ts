@@ -2,10 +2,11 @@
  * The one owner of what a schedule leaves behind: the empty nodes that stay, the places of pending pods, and the bill
  * for all of it. Search, proof, minimum saving and the plan's figures read it here.
  */
+
 import type { Charges } from '../model/plan/statement.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
+import { perObject } from '../model/values/memoized.ts';
 import { evaluate, type Score } from './levels.ts';
-import { perObject } from './per-object.ts';
 import { chargesAfter } from './plan/bill.ts';
 import { progressAfter } from './progress.ts';
 import { hasReserve } from './reserve/scenarios.ts';

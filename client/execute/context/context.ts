@@ -78,5 +78,7 @@ export interface BatchContext {
   readonly deadline?: Deadline | undefined;
   /** Pin reasons that the plan lifted with `--unpin`. */
   readonly unpin?: readonly string[] | undefined;
+  /** The number of waits that the batch has logged. */
+  loggedWaits?: number;
   readonly say: (line: string) => void;
 }

@@ -4,6 +4,7 @@
  * In `fitsDomains`, whatever is unknown counts as a fit. That is safe when a Pending pod asks for a cordoned node. It is
  * not safe when a fit on one node lets another be removed, so a removal also asks `unknownRules`.
  */
+
 import type { Namespace, Node, PersistentVolume, PersistentVolumeClaim, Pod } from 'kubernetes-types/core/v1';
 import type { ClusterNode } from '../../../src/kubernetes/nodes/node.ts';
 import type { ClusterPod } from '../../../src/kubernetes/pods/pod.ts';
@@ -14,6 +15,7 @@ import type { PodTerm } from '../../../src/kubernetes/scheduling/pod-terms.ts';
 import { termsOfLabels } from '../../../src/kubernetes/volumes/persistent-volumes.ts';
 import { matchesAnyTerm } from '../../../src/model/scheduling/node-selection.ts';
 import type { NodeSelectorTerm } from '../../../src/model/snapshot/node-scheduling.ts';
+import { perObject } from '../../../src/model/values/memoized.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -110,19 +112,18 @@ export function neighboursOf(pending: Pod, pods: readonly Pod[]): readonly Pod[]
   );
 }
 
-const namespaceLabels = new WeakMap<readonly Namespace[], Map<string | undefined, Map<string, string>>>();
+const namespaceLabels = perObject(
+  (namespaces: readonly Namespace[]) =>
+    new Map(
+      namespaces.map(({ metadata }) => [metadata?.name, new Map(Object.entries(metadata?.labels ?? {}))]),
+    ),
+);
 
 /** A selector of namespaces matches none while their labels are unknown. */
 function coversNamespace(term: PodTerm, name: string, { namespaces }: Surroundings): boolean {
   if (term.namespaces.has(name)) return true;
   if (!term.namespaceSelector || !namespaces) return false;
-  const labels =
-    namespaceLabels.get(namespaces) ??
-    new Map(
-      namespaces.map(({ metadata }) => [metadata?.name, new Map(Object.entries(metadata?.labels ?? {}))]),
-    );
-  namespaceLabels.set(namespaces, labels);
-  return matches(term.namespaceSelector, labels.get(name) ?? new Map());
+  return matches(term.namespaceSelector, namespaceLabels(namespaces).get(name) ?? new Map());
 }
 
 /** @param node as the pod would find it, so without a cordon that the caller would lift */

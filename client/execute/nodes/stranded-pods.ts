@@ -16,7 +16,6 @@ import { readSurroundings, surroundingsIn, unknownRules } from '../fit/domain-fi
 import { podsOf } from '../fit/node-fit.ts';
 import { boundTo, unplacedPods } from '../fit/trial-placement.ts';
 import { approvalOf } from '../journal/approval.ts';
-import type { Journal } from '../journal/journal.ts';
 import { unfitReason } from '../objects/nodes.ts';
 import { nameOf } from '../objects/pods.ts';
 import { isOnFailedNode, readyNodes } from '../objects/serving.ts';
@@ -26,9 +25,6 @@ type Context = Pick<RunContext, 'kube' | 'journal' | 'say'>;
 
 /** Each trial places all stranded pods. The nodes that are undecided after this many stay. */
 const MAX_TRIALS = 24;
-
-/** The lines that a run has logged about failed nodes. */
-const announced = new WeakMap<Journal, Set<string>>();
 
 /**
  * @param leaving the nodes that the run is about to close or remove. Those named for a drain never stay.
@@ -120,9 +116,8 @@ async function strandedPods(context: Context, nodes: readonly Node[], pods: read
 }
 
 function sayOnce({ journal, say }: Context, line: string): void {
-  const lines = announced.get(journal) ?? new Set();
-  if (!lines.has(line)) say(line);
-  announced.set(journal, lines.add(line));
+  if (!journal.announced.has(line)) say(line);
+  journal.announced.add(line);
 }
 
 function nodesText(pods: readonly Pod[]): string {

@@ -1,6 +1,8 @@
 /** Looks up pods and their owners in a listing of the cluster. Each listing is indexed once. */
+
 import type { Deployment, ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
+import { perObject } from '../../../src/model/values/memoized.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { controllerOf, nameOf } from './pods.ts';
 
@@ -10,20 +12,16 @@ interface Index {
   readonly owners: ReadonlyMap<string, ReplicaSet | StatefulSet | Deployment>;
 }
 
-const indexes = new WeakMap<Collected, Index>();
-
-function indexOf(collected: Collected): Index {
-  const index = indexes.get(collected) ?? {
+const indexOf = perObject(
+  (collected: Collected): Index => ({
     pods: new Map(collected.all('Pod').map((pod) => [nameOf(pod), pod])),
     owners: new Map(
       (['ReplicaSet', 'StatefulSet', 'Deployment'] as const).flatMap((kind) =>
         collected.all(kind).map((each) => [`${kind} ${nameOf(each)}`, each] as const),
       ),
     ),
-  };
-  indexes.set(collected, index);
-  return index;
-}
+  }),
+);
 
 /** The pods by `namespace/name`. */
 export function podsByName(collected: Collected): ReadonlyMap<string, Pod> {

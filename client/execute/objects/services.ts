@@ -3,6 +3,7 @@
 import type { Pod, Service } from 'kubernetes-types/core/v1';
 import type { JsonRecord } from '../../../src/input/record.ts';
 import { withTargetTypes } from '../../../src/kubernetes/input/add-ons.ts';
+import { perObject } from '../../../src/model/values/memoized.ts';
 import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
 import { readBindings } from '../../cluster/add-ons.ts';
 import { type ApiError, throwUnless } from '../../cluster/api-error.ts';
@@ -39,16 +40,10 @@ export function serviceObjects(services: Services): JsonRecord[] {
     : services.map((each) => ({ ...each, apiVersion: 'v1', kind: 'Service' }));
 }
 
-const byHash = new WeakMap<readonly Service[], Service[]>();
-
 /** Few Services select by a hash, and a run asks about every workload before each batch. */
-function selectingByHash(services: readonly Service[]): Service[] {
-  const found =
-    byHash.get(services) ??
-    services.filter(({ spec }) => HASH_LABELS.some((label) => spec?.selector?.[label] !== undefined));
-  byHash.set(services, found);
-  return found;
-}
+const selectingByHash = perObject((services: readonly Service[]): Service[] =>
+  services.filter(({ spec }) => HASH_LABELS.some((label) => spec?.selector?.[label] !== undefined)),
+);
 
 /**
  * Why a copy of the pod would get no traffic: a Service selects the hash label, which a copy lacks until it is

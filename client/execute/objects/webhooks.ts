@@ -8,9 +8,6 @@ export const WEBHOOK_WAIT_MS = 15_000;
 const FORGET_MS = 60_000;
 const RETRY_MS = 1_000;
 
-/** All writes of a client share one wait, so a webhook that stays down delays it only once. */
-const outages = new WeakMap<Kube, { readonly first: number; readonly last: number }>();
-
 /** The API server has stored nothing after such an error. */
 export function isUnanswered(error: unknown): error is ApiError {
   return error instanceof ApiError && error.isWebhookFailure;
@@ -18,15 +15,15 @@ export function isUnanswered(error: unknown): error is ApiError {
 
 /** Records an unanswered call. @returns whether the write should be tried again */
 export function awaitsWebhook(kube: Kube): boolean {
-  const [now, known] = [performance.now(), outages.get(kube)];
+  const [now, known] = [performance.now(), kube.webhookOutage];
   const first = known && now - known.last < FORGET_MS ? known.first : now;
-  outages.set(kube, { first, last: now });
+  kube.webhookOutage = { first, last: now };
   return now - first < WEBHOOK_WAIT_MS;
 }
 
 /** Ends the wait, once a write has passed that a webhook had missed. */
 export function noteAnswer(kube: Kube): void {
-  outages.delete(kube);
+  kube.webhookOutage = undefined;
 }
 
 /** Repeats a write that a webhook did not answer. It must remove no pod, because no guard runs between the tries. */

@@ -12,8 +12,6 @@ const STALL_MS = 5_000;
 /** After this many lines, a batch logs only the waits that are long or futile. */
 const MOST_LINES = 10;
 const LONG_MS = 180_000;
-/** The lines that each batch has logged. */
-const logged = new WeakMap<BatchContext, number>();
 
 /** Diagnoses a group that makes no progress, and logs each reason once. */
 export class Stall {
@@ -86,9 +84,9 @@ export class Stall {
   }
 
   #log({ why, isLasting }: WaitReason, waitedMs: number): void {
-    const lines = logged.get(this.#batch) ?? 0;
+    const lines = this.#batch.loggedWaits ?? 0;
     if (why === this.#said || (lines >= MOST_LINES && waitedMs < LONG_MS && !isLasting)) return;
-    logged.set(this.#batch, lines + 1);
+    this.#batch.loggedWaits = lines + 1;
     this.#said = why;
     this.#batch.say(`Waiting for ${this.#group.title}: ${why}`);
     if (lines + 1 === MOST_LINES)

@@ -2,8 +2,7 @@ import type { Deployment, ReplicaSet, StatefulSet } from 'kubernetes-types/apps/
 import type { Pod } from 'kubernetes-types/core/v1';
 import { isLive } from '../../../src/kubernetes/pods/live.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
-import type { Kube } from '../../cluster/kube.ts';
-import { listAll, objectPath } from '../../cluster/resources.ts';
+import { objectPath } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context/context.ts';
 import { type Group, type PodMove, revisionOf } from '../groups/group.ts';
 import { nodesOfPods, podsInGroup } from '../groups/indexes.ts';
@@ -85,7 +84,9 @@ export class Watcher {
     const kind = controller.kind === 'StatefulSet' ? 'StatefulSet' : 'ReplicaSet';
     if (deployment !== undefined || (kind === 'ReplicaSet' && hashLabel === undefined)) return;
     const { metadata, spec } =
-      (await readController(this.#batch.kube, kind, namespace, controller.name)) ?? {};
+      (await this.#batch.kube
+        .get<ReplicaSet | StatefulSet>(objectPath(kind, namespace, controller.name))
+        .catch(throwUnless(404))) ?? {};
     // A controller that is being deleted creates no more pods.
     this.#controllerReplicas = metadata?.deletionTimestamp ? 0 : (spec?.replicas ?? 0);
   }
@@ -214,21 +215,6 @@ export class Watcher {
 export function rolloutOf({ revision }: Group, deployment: Deployment): Observed['rollout'] {
   if (revision === undefined || revisionOf(deployment) === revision) return undefined;
   return isSettled(deployment) ? 'through' : 'under-way';
-}
-
-/** Up to version 0.14, only the role for adoption could get a ReplicaSet. Every run may list them. */
-async function readController(
-  kube: Kube,
-  kind: 'StatefulSet' | 'ReplicaSet',
-  namespace: string,
-  name: string,
-): Promise<ReplicaSet | StatefulSet | undefined> {
-  try {
-    return await kube.get<ReplicaSet>(objectPath(kind, namespace, name)).catch(throwUnless(404));
-  } catch (error) {
-    throwUnless(403)(error);
-    return (await listAll(kube, kind, `metadata.namespace=${namespace},metadata.name=${name}`)).at(0);
-  }
 }
 
 function keysOfPod(pod: Pod): (string | undefined)[] {

@@ -1,4 +1,5 @@
 import type { PodAffinity, PodAffinityTerm } from 'kubernetes-types/core/v1';
+import { perObject } from '../../model/values/memoized.ts';
 import { isLabelKey } from '../input/label-syntax.ts';
 import type { Unvalidated } from '../input/unvalidated.ts';
 import { readSelector, type Selector } from './label-selector.ts';
@@ -29,12 +30,11 @@ export function readPodTerms(affinity: Unvalidated<PodAffinity>, holder: Holder)
 }
 
 /** For each conversion, by its errors: the terms that were read. The reader gives replicas one copy of a term. */
-const readTerms = new WeakMap<object, Map<unknown, { namespace: string; term: PodTerm }>>();
+const readTerms = perObject(() => new Map<unknown, { namespace: string; term: PodTerm }>());
 
 export function readPodTerm(claimed: Unvalidated<PodAffinityTerm>, holder: Holder): PodTerm {
   const { errors } = claimed.origin;
-  const read = readTerms.get(errors) ?? new Map();
-  readTerms.set(errors, read);
+  const read = readTerms(errors);
   const known = read.get(claimed.raw);
   if (known?.namespace === holder.namespace) return known.term;
   const term = parsePodTerm(claimed, holder);

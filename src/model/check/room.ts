@@ -2,7 +2,9 @@ import { formatMoney, money } from '../decimal.ts';
 import type { RoomPlace } from '../plan/room.ts';
 import type { Level } from '../plan.ts';
 import { isShared } from '../snapshot/volumes.ts';
+import type { Snapshot } from '../snapshot.ts';
 import { counted } from '../values/counted.ts';
+import { perObject } from '../values/memoized.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import { walkDevices } from './device-capacity.ts';
@@ -101,15 +103,16 @@ function violation(subject: string, pods: number, message: string): Violation {
 }
 
 /** Resources that only pending replicas request are indexed once such a replica exists. */
-const withPendingIndexed = new WeakMap<IndexedSnapshot, IndexedSnapshot>();
+const withPendingIndexed = perObject((_: IndexedSnapshot, given: Snapshot) =>
+  indexSnapshot(withPending(given)),
+);
 
 function refusedPlaces(
   { deployment, options, plan, room: given }: CheckContext,
   places: readonly RoomPlace[],
 ): RoomPlace[] {
   if (!given) return [...places];
-  const indexed = withPendingIndexed.get(deployment) ?? indexSnapshot(withPending(given.snapshot));
-  withPendingIndexed.set(deployment, indexed);
+  const indexed = withPendingIndexed(deployment, given.snapshot);
   const { nodes, workloads } = indexed;
   const replayed = replay(indexed, plan);
   const unbilled = unbilledNodes(deployment, options);

@@ -15,3 +15,20 @@ export function memoized<Key, Value>(compute: (key: Key) => Value): (key: Key) =
 export function once<Value>(compute: () => Value): () => Value {
   return memoized<void, Value>(compute);
 }
+
+/**
+ * Computes a value once for each object, and keeps it for as long as that object lives. Further arguments count only
+ * in the first call.
+ * @param ownerOf a part of the input that stands for it. Inputs that share this part share the value.
+ */
+export function perObject<Input extends object, Value, Rest extends unknown[] = []>(
+  compute: (input: Input, ...rest: Rest) => Value,
+  ownerOf: (input: Input) => object = (input) => input,
+): (input: Input, ...rest: Rest) => Value {
+  const known = new WeakMap<object, Value>();
+  return (input, ...rest) => {
+    const owner = ownerOf(input);
+    if (!known.has(owner)) known.set(owner, compute(input, ...rest));
+    return known.get(owner) as Value;
+  };
+}

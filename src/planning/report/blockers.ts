@@ -63,7 +63,7 @@ export function causeText({ cause }: Blocker): string {
   return CAUSES[cause]?.about ?? (pin ? aboutReason(pin) : '');
 }
 
-/** The cause, the change that removes it, and what that frees at best. An earlier release's report lacks the last. */
+/** The cause, the change that removes it, and what that frees at best. */
 export function blockerText(
   blocker: Blocker,
   { currency, reader }: Pick<Report, 'currency' | 'reader'>,
@@ -71,10 +71,10 @@ export function blockerText(
   const { cause, remedy, flags, alone } = blocker;
   const settings = settingNames(reader, ...flags);
   const change = settings ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${settings})` : remedy;
-  const frees = alone?.nodes.length
+  const frees = alone.nodes.length
     ? `at most ${counted(alone.nodes.length, 'nodes')} (${roughly(alone.monthlyCost)} ${currency} a month)`
     : 'no node by itself';
-  return `${causeText(blocker)} ${sentence(change)}${alone ? ` That frees ${frees}.` : ''}`;
+  return `${causeText(blocker)} ${sentence(change)} That frees ${frees}.`;
 }
 
 export function subjectsOf({ workloads, nodes }: Blocker): string[] {

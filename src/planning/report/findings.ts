@@ -21,7 +21,7 @@ function causeOf(risk: Risk): string {
 
 /** The report's risks, each joined with the warnings of its cause. @param characters for the subjects of one entry */
 export function riskEntries(
-  { risks = [], warnings, reader }: Report,
+  { risks, warnings, reader }: Report,
   characters = Number.POSITIVE_INFINITY,
 ): RiskEntry[] {
   const joined = joinedWarnings(warnings, characters, reader).filter(
@@ -37,7 +37,7 @@ export function riskEntries(
 
 /** The warnings that are no risk of this plan. */
 export function notesOf(
-  { risks = [], warnings, reader }: Report,
+  { risks, warnings, reader }: Report,
   characters = Number.POSITIVE_INFINITY,
 ): string[] {
   const keyOf = (cause: string, message: string): string => (isMixed(cause) ? message : cause);

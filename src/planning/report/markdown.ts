@@ -6,7 +6,7 @@ import { blockerText } from './blockers.ts';
 import { findingsOf, riskEntries } from './findings.ts';
 import type { GroupChange, Report, ReportNode, Step } from './format.ts';
 import { partColumns, partTitle, shownParts } from './locations.ts';
-import { type ListedMove, listedMoves } from './moves.ts';
+import type { ListedMove } from './moves.ts';
 import { settingNames } from './setting-names.ts';
 import { addedBy, markedTitle } from './steps.ts';
 import {
@@ -209,7 +209,7 @@ export function markdownReport(report: Report): string {
     ),
     nodeTable('Nodes to remove', having('removed')),
     nodeTable('Nodes to add', having('added')),
-    markdownMoves(listedMoves(report)),
+    markdownMoves(report.moves),
     section(
       'Blockers',
       blockers.map((blocker) => {

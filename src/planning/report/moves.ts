@@ -1,9 +1,8 @@
-import type { Move } from '../../model/plan.ts';
-import type { Report } from './format.ts';
+import type { Move, Plan } from '../../model/plan.ts';
 
 export type ListedMove = Move & { readonly slot: number; readonly reason?: string | undefined };
 
-/** The moves of all slots. A report that an earlier release stored has no reasons. */
-export function listedMoves({ moves, plan }: Pick<Report, 'moves' | 'plan'>): ListedMove[] {
-  return moves ?? plan.slots.flatMap((slot, i) => slot.moves.map((move) => ({ ...move, slot: i + 1 })));
+/** The moves of all slots, without reasons. */
+export function listedMoves({ slots }: Pick<Plan, 'slots'>): ListedMove[] {
+  return slots.flatMap((slot, i) => slot.moves.map((move) => ({ ...move, slot: i + 1 })));
 }

@@ -19,8 +19,6 @@ function wordedFor(reader: Reader, given: Report): Report {
   const steps = stepsFor(reader, given.steps);
   const warnings = given.warnings.map((warning) => warningFor(reader, warning));
   const report = { ...given, reader, steps, warnings };
-  // The report of an earlier release lacks some of the facts, and keeps its texts.
-  if (!given.risks || given.nodes.some(({ reason, reasonCode }) => reason && !reasonCode)) return report;
   const messages = new Map([
     ['tight-packing', tightPacking(reader)],
     ...joinedWarnings(warnings.filter(namesSetting), NAMES, reader)

@@ -1,7 +1,7 @@
 import type { Problem } from '../../model/problem.ts';
+import { perObject } from '../../model/values/memoized.ts';
 import { exact, exactFrom, supports } from '../exact/exact.ts';
 import { ilp, ilpFrom } from '../ilp/index.ts';
-import { perObject } from '../per-object.ts';
 import type { Strategy } from '../strategy.ts';
 import type { Delegation } from './delegate.ts';
 import { placementsOf } from './effort.ts';

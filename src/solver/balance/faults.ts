@@ -3,10 +3,9 @@
 import { FAULT, FAULTS } from '../../model/options/objective.ts';
 import type { EvenSpread, MissedLimit } from '../../model/problem/objective-terms.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { memoized } from '../../model/values/memoized.ts';
+import { memoized, perObject } from '../../model/values/memoized.ts';
 import { shift } from '../communication.ts';
 import { MissedLimits, missedLimits } from '../missed-limits.ts';
-import { perObject } from '../per-object.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { sum } from '../sum.ts';
 

@@ -1,9 +1,10 @@
 import type { Commitments } from '../../model/problem/commitments.ts';
 import type { Problem } from '../../model/problem.ts';
+import { perObject } from '../../model/values/memoized.ts';
 import { type Cover, coverable, coverOf } from './cover.ts';
 
 /** Searches revisit few sets of nodes, and exact fractions are slow. Shortfalls by the usage of each class. */
-const shortfalls = new WeakMap<Commitments, Map<string, number>>();
+const shortfalls = perObject((_: Commitments) => new Map<string, number>());
 const MAX_CACHED = 5000;
 
 /**
@@ -81,8 +82,7 @@ export class NodeBill {
   }
 
   #lookUp(commitments: Commitments): number {
-    const known = shortfalls.get(commitments) ?? new Map<string, number>();
-    shortfalls.set(commitments, known);
+    const known = shortfalls(commitments);
     const key = this.#usage.join();
     const shortfall =
       known.get(key) ??

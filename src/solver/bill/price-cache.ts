@@ -1,10 +1,9 @@
 import type { Communication } from '../../model/problem/objective-terms.ts';
 import type { Problem } from '../../model/problem.ts';
+import { perObject } from '../../model/values/memoized.ts';
 
 /** A power of two. With six locations, the cache stays below a megabyte, however many calls there are. */
 const MOST_ROWS = 2 ** 14;
-
-const caches = new WeakMap<Communication, PriceCache>();
 
 /** A direct-mapped cache of the prices of calls. A row has one end in a given location, and the other in each. */
 export class PriceCache {
@@ -15,11 +14,9 @@ export class PriceCache {
   readonly #keys: Int32Array;
 
   /** All searches of a problem share one cache. */
-  static of(problem: Problem, communication: Communication): PriceCache {
-    const cache = caches.get(communication) ?? new PriceCache(problem, communication);
-    caches.set(communication, cache);
-    return cache;
-  }
+  static readonly of = perObject(
+    (communication: Communication, problem: Problem) => new PriceCache(problem, communication),
+  );
 
   private constructor({ traffic, locations }: Problem, { price }: Communication) {
     this.#price = price;

@@ -9,8 +9,8 @@
 
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { leftToMove } from '../../model/replicas/left-to-move.ts';
+import { perObject } from '../../model/values/memoized.ts';
 import { decode, encode } from '../codec.ts';
-import { perObject } from '../per-object.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Missing, StepResult, Strategy } from '../strategy.ts';
 import { Placement } from './placement.ts';

@@ -1,7 +1,9 @@
 /** What a policy pursues in a plan that missed response-time targets have triggered. */
+
 import { callDelay } from '../../model/network/call-delay.ts';
 import type { TargetCall, Trigger } from '../../model/problem/trigger.ts';
 import type { Problem } from '../../model/problem.ts';
+import { perObject } from '../../model/values/memoized.ts';
 import { sum } from '../sum.ts';
 import { delaysOf, hottestFirst, neighboursOf, shareToMove } from './cluster.ts';
 import { colocate } from './colocate.ts';
@@ -115,7 +117,7 @@ function byDelay(problem: Problem, trigger: Trigger): Objective {
 }
 
 /** The time of each call, with the number of its workloads' changes for which it holds. */
-const knownTimes = new WeakMap<Placement, Map<TargetCall, { changes: number; excess: number }>>();
+const knownTimes = perObject(() => new Map<TargetCall, { changes: number; excess: number }>());
 
 /** For each target, the microseconds beyond the floor that its calls take together. */
 function waitingTimes(placement: Placement, { floor, zones }: Trigger, targets: Trigger['missed']): number[] {
@@ -127,8 +129,7 @@ function waitingTimes(placement: Placement, { floor, zones }: Trigger, targets: 
       replicas.set(placeOf[node], (replicas.get(placeOf[node]) ?? 0) + placement.countsOf(workload)[i]);
     return replicas;
   };
-  const known = knownTimes.get(placement) ?? new Map();
-  knownTimes.set(placement, known);
+  const known = knownTimes(placement);
   const timeOf = (call: TargetCall): number => {
     const [last, changes] = [known.get(call), placement.changes[call.from] + placement.changes[call.to]];
     placement.work += 0.05;

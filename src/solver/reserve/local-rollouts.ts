@@ -2,7 +2,7 @@
 
 import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { Problem } from '../../model/problem.ts';
-import { memoized } from '../../model/values/memoized.ts';
+import { memoized, perObject } from '../../model/values/memoized.ts';
 import { sum } from '../sum.ts';
 import {
   bySize,
@@ -17,39 +17,34 @@ import {
 /** Rollouts split a location's room among its nodes. So the search keeps room for a pod per node, up to this many. */
 const MOST_SHARES = 3;
 
-const knownShares = new WeakMap<Reserve, number>();
-
 /** A reserve for node loss keeps about one node free anyway. The search divides that room among the locations. */
 export function sharesOfRoom(problem: Problem): number {
-  const { reserve, resources, locations } = problem;
-  if (!reserve?.local?.length || !reserve.losable.includes(1)) return 1;
-  if (!knownShares.has(reserve)) {
-    const shares = Array.from(typicalLocalRoom(problem) ?? [], (amount, k) => {
-      const largest = problem.groupNode.reduce(
-        (most, node) => Math.max(most, reserve.capacity[node * resources + k]),
-        1,
-      );
-      return Math.ceil(largest / (locations * amount));
-    });
-    knownShares.set(reserve, Math.min(MOST_SHARES, ...shares));
-  }
-  return knownShares.get(reserve) as number;
+  const { reserve } = problem;
+  return reserve?.local?.length && reserve.losable.includes(1) ? sharesUnder(reserve, problem) : 1;
 }
 
-const knownAreas = new WeakMap<Int32Array, ReadonlyMap<number, readonly number[]>>();
+const sharesUnder = perObject((reserve: Reserve, problem: Problem): number => {
+  const { resources, locations, groupNode } = problem;
+  const shares = Array.from(typicalLocalRoom(problem) ?? [], (amount, k) => {
+    const largest = groupNode.reduce(
+      (most, node) => Math.max(most, reserve.capacity[node * resources + k]),
+      1,
+    );
+    return Math.ceil(largest / (locations * amount));
+  });
+  return Math.min(MOST_SHARES, ...shares);
+});
+
+const locationsByArea = perObject((areaOf: Int32Array, location: Problem['location']) => {
+  const nodes = Map.groupBy(areaOf.keys(), (n) => areaOf[n]);
+  return new Map(Array.from(nodes, ([area, some]) => [area, [...new Set(some.map((n) => location[n]))]]));
+});
 
 /** The locations that a hold of the workload includes if it has a replica on the node. */
 function heldWith({ reserve, location }: ReservedProblem, workload: number, node: number): readonly number[] {
   const areaOf = reserve.areas?.get(workload);
   if (!areaOf) return [location[node]];
-  if (!knownAreas.has(areaOf)) {
-    const nodes = Map.groupBy(areaOf.keys(), (n) => areaOf[n]);
-    knownAreas.set(
-      areaOf,
-      new Map(Array.from(nodes, ([area, some]) => [area, [...new Set(some.map((n) => location[n]))]])),
-    );
-  }
-  return knownAreas.get(areaOf)?.get(areaOf[node]) ?? [];
+  return locationsByArea(areaOf, location).get(areaOf[node]) ?? [];
 }
 
 /** The new pods of a workload for which its locations have capacity before the plan. */

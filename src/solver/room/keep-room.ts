@@ -2,8 +2,8 @@
 
 import type { PendingPods } from '../../model/problem/room-form.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { perObject } from '../../model/values/memoized.ts';
 import { NodeBill } from '../bill/node-bill.ts';
-import { perObject } from '../per-object.ts';
 import { RoomBounds } from './bounds.ts';
 import { type Gang, gangsOf, placeGangs } from './gangs.ts';
 import { hasRoom, Layout, type Place, type RoomProblem } from './layout.ts';

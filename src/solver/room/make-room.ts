@@ -1,9 +1,10 @@
 /** The option `makeRoom`: places for as many pending pods as possible, by priority, at the least cost. */
+
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Problem } from '../../model/problem.ts';
+import { perObject } from '../../model/values/memoized.ts';
 import { decode, encode } from '../codec.ts';
 import { trivialBounds } from '../levels.ts';
-import { perObject } from '../per-object.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Strategy } from '../strategy.ts';
 import { withTypesOf } from '../type-limit/choose.ts';

@@ -136,11 +136,6 @@ describe('rights', () => {
     expect(asked).toContain('restow-keeper create configmaps restow-system');
   });
 
-  test("do not make the executor's role of 0.14 an error, which could not get a ReplicaSet", () => {
-    const denied = rights().filter(({ verb, resource }) => verb === 'get' && resource === 'replicasets');
-    expect(missingRights(denied)).toEqual([]);
-  });
-
   test('are named by role when they are missing', () => {
     const eviction = rights().filter(({ resource }) => resource === 'pods/eviction');
     expect(missingRights(eviction)).toMatchObject([

@@ -32,7 +32,7 @@ function post(body: BodyInit, query = '', headers: Record<string, string> = {}):
 async function reportOf(response: Response | Promise<Response>): Promise<Report> {
   const answer = await response;
   expect(answer.status, await answer.clone().text()).toBe(200);
-  return Report.parse(await answer.json());
+  return Report.parse(await answer.json()) as Report;
 }
 
 async function gzip(text: string): Promise<Uint8Array> {

@@ -5,7 +5,7 @@ import { blockerText, subjectsOf } from '../../../src/planning/report/blockers.t
 import { findingsOf } from '../../../src/planning/report/findings.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { partColumns, partTitle, shownParts } from '../../../src/planning/report/locations.ts';
-import { type ListedMove, listedMoves } from '../../../src/planning/report/moves.ts';
+import type { ListedMove } from '../../../src/planning/report/moves.ts';
 import {
   groupTitle,
   roughly,
@@ -70,7 +70,7 @@ export function PlanView({
       ),
     [named],
   );
-  const allMoves = useMemo(() => listedMoves(report), [report]);
+  const allMoves = report.moves;
   const parts = shownParts(report);
   const curve = useMemo(() => plan.slots.length > 0 && <SavingCurve plan={plan} />, [plan]);
   const isSlot = step >= 1 && step <= plan.slots.length;

@@ -61,10 +61,9 @@ export function Summary({
   onRemedy,
 }: SummaryProps & { report: Report }): JSX.Element {
   const { headline, plan, facts, next, roomOffer, reader } = report;
-  // A report of an earlier release has only caveats.
-  const risks = report.risks ? riskEntries(report).map(riskItem) : report.caveats;
-  const assumptions = report.risks ? assumptionsOf(plan) : [];
-  const traffic = report.risks?.findLastIndex(({ cause }) => cause === ADDED_TRAFFIC) ?? -1;
+  const risks = riskEntries(report).map(riskItem);
+  const assumptions = assumptionsOf(plan);
+  const traffic = report.risks.findLastIndex(({ cause }) => cause === ADDED_TRAFFIC);
   const routing = localRoutingText(report);
   const faults = existingFaults(report);
   return (

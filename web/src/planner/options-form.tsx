@@ -92,7 +92,7 @@ export function OptionsForm({
     (pin) =>
       [...unpin, ...(run.settings.unpin ?? [])].includes(pin) ||
       (run.cluster.isDump && run.report.blockers.some(({ cause }) => cause === pin)) ||
-      (run.cluster.isDump && pin === 'node-broken' && run.report.risks?.some(({ code }) => code === pin)),
+      (run.cluster.isDump && pin === 'node-broken' && run.report.risks.some(({ code }) => code === pin)),
   );
   const { workLimit = DEFAULT_WORK_LIMIT } = settings;
   const submit = (event: Event): void => {

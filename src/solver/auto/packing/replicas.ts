@@ -1,5 +1,5 @@
 import type { Problem } from '../../../model/problem.ts';
-import { perObject } from '../../per-object.ts';
+import { perObject } from '../../../model/values/memoized.ts';
 import { Ties } from '../../state/ties.ts';
 import { SeparationIndex } from './separation.ts';
 

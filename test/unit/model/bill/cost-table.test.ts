@@ -26,7 +26,7 @@ test.each([1, 4, 5, 8])('the table changes no cost and no counted work on seed %
 
 test('the prices of 200,000 calls are right, in under a megabyte', () => {
   const price = (call, from, to) => 100 * call + 10 * from + to;
-  const cache = PriceCache.of({ traffic: { length: 200_000 }, locations: 6 }, { price });
+  const cache = PriceCache.of({ price }, { traffic: { length: 200_000 }, locations: 6 });
   expect(cache.prices.byteLength).toBeLessThan(1e6);
   for (let call = 0; call < 200_000; call += 64) {
     const [sent, received] = [cache.rowOf(call, true, 0), cache.rowOf(call, false, 5)];

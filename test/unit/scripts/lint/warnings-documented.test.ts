@@ -61,9 +61,9 @@ test('it lists every code and cause that the source gives a warning', () => {
     ({ file, text }) => !OTHER_CODES.test(file) && /\b(code|cause):|(Warning|withNote|warn)\(/.test(text),
   ).flatMap(causesIn);
   expect(new Set(found).size).toBeGreaterThan(80);
-  // The first always has a cause, and the second occurs only in stored plans.
+  // `conversion` always has a cause. The others occur only in stored reports and plans.
   const unlisted = new Set([...found, ...WARNING_CODES]).difference(DOCUMENTED_CAUSES);
-  expect([...unlisted].sort()).toEqual(['conversion', 'tiny-discount']);
+  expect([...unlisted].sort()).toEqual(['caveat', 'conversion', 'tiny-discount']);
 });
 
 test('it lists no cause that the source lacks', () => {
