@@ -2,8 +2,7 @@
 import { parseStoredPlan } from '../model/upgrade/plan.ts';
 import { parseStoredSnapshot } from '../model/upgrade/snapshot.ts';
 import { reportOn } from '../planning/report/report.ts';
-import { approverOf } from '../store/approver.ts';
-import { deploymentPlan, type StoredDeploymentPlan } from '../store/deployment-plans.ts';
+import { approvalOf, deploymentPlan, type StoredDeploymentPlan } from '../store/deployment-plans.ts';
 import { deploymentByName, deploymentText, snapshotById } from '../store/deployments.ts';
 import type { EventData, EventType } from '../store/events.ts';
 import type { TenantStore } from '../store/tenant-store.ts';
@@ -58,7 +57,7 @@ async function planDetails(store: TenantStore, type: EventType, name: string, id
   return [
     ...(await reportLines(store, plan)),
     ...(alert ? [`Alert: ${quoted(alert)}`] : []),
-    ...(approverOf(plan) === 'policy' ? ['The policy has approved it.'] : []),
+    ...(approvalOf(plan).approvedBy === 'policy' ? ['The policy has approved it.'] : []),
   ];
 }
 

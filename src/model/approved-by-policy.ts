@@ -1,16 +1,15 @@
-/** The `reason` of a plan that a policy has approved. It is stored, and agents read it. */
+/** The `reason` of a plan that a policy has approved. */
 export const APPROVED_BY_POLICY = 'Approved by policy.';
 
 export const APPROVERS = ['person', 'policy'] as const;
 export type Approver = (typeof APPROVERS)[number];
 
 interface Approved {
-  readonly approvedBy?: Approver | undefined;
-  readonly reason?: string | null | undefined;
+  readonly approvedBy?: Approver | null | undefined;
 }
 
-export function isByPolicy({ approvedBy, reason }: Approved): boolean {
-  return approvedBy ? approvedBy === 'policy' : reason === APPROVED_BY_POLICY;
+export function isByPolicy({ approvedBy }: Approved): boolean {
+  return approvedBy === 'policy';
 }
 
 /** How many approvals of people outlast an upload, and how many approved plans an agent chooses from. */

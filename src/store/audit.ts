@@ -31,15 +31,6 @@ export async function approversOf(
   return approvals.map((approval) => approval.actor);
 }
 
-/** Whether the policy, and no person, has approved a plan. */
-export async function wasApprovedByPolicy(
-  store: TenantStore,
-  plan: { id: string; createdAt: number },
-): Promise<boolean> {
-  const actors = await approversOf(store, plan);
-  return actors.length === 1 && actors[0] === 'policy';
-}
-
 export function listAudit({ db, tenant }: TenantStore, page: Page): Promise<AuditEntry[]> {
   return selectPage(db, auditEntries, matching(auditEntries, { tenant }), page);
 }

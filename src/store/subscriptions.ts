@@ -9,7 +9,7 @@ import type { Statement, TenantStore } from './tenant-store.ts';
 export type StoredSubscription = typeof subscriptions.$inferSelect;
 export type NewSubscription = Pick<
   StoredSubscription,
-  'id' | 'createdAt' | 'url' | 'types' | 'secret' | 'deployments'
+  'id' | 'createdAt' | 'url' | 'types' | 'secret' | 'deployments' | 'chatOrigin'
 >;
 
 export const DELIVERY_STATES = eventDeliveries.state.enumValues;

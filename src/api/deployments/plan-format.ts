@@ -6,8 +6,8 @@ import { Plan } from '../../model/plan.ts';
 import { parseStoredPlan } from '../../model/upgrade/plan.ts';
 import { parseStoredSnapshot } from '../../model/upgrade/snapshot.ts';
 import type { Solved } from '../../planning/solve-request.ts';
-import { approverOf, bestOf } from '../../store/approver.ts';
 import {
+  approvalOf,
   deploymentPlan,
   PLAN_STATES,
   type StoredDeploymentPlan,
@@ -106,7 +106,7 @@ export function planShown(
   now: number,
 ): z.infer<typeof DeploymentPlan> {
   const { id, createdAt, changedAt, reason, snapshot, job, summary, claim, claimant, claimedUntil } = plan;
-  const approvedBy = approverOf(plan);
+  const { approvedBy } = approvalOf(plan);
   return {
     id,
     state: stateNow(plan, deployment, now),
@@ -118,7 +118,7 @@ export function planShown(
     isCurrent: snapshot === deployment.snapshot,
     job,
     ...(summary !== null && {
-      best: bestOf<z.infer<typeof BestPlan>>(summary),
+      best: JSON.parse(summary) as z.infer<typeof BestPlan>,
       scoresUrl: planLinks(deployment.name, id).scoresUrl,
     }),
     ...(claim !== null &&

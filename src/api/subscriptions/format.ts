@@ -1,7 +1,6 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { EVENT_TYPES } from '../../store/events.ts';
-import { chatOriginOf } from '../../store/subscription-format.ts';
 import {
   DELIVERY_STATES,
   type ListedDelivery,
@@ -118,7 +117,7 @@ export function subscriptionShown(row: StoredSubscription): z.infer<typeof Subsc
     createdAt: moment(createdAt),
     url,
     types: EVENT_TYPES.filter((type) => types.includes(` ${type} `)),
-    ...(chatOriginOf(row) && { format: 'chat' as const }),
+    ...(row.chatOrigin && { format: 'chat' as const }),
     ...(deployments && { deployments: [...deployments] }),
     ...(disabledAt !== null && { disabledAt: moment(disabledAt) }),
   };

@@ -5,7 +5,6 @@ import { drawSecret } from '../../events/sign.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { drawId } from '../../store/draw-id.ts';
 import { EVENT_TYPES } from '../../store/events.ts';
-import { storedTypes } from '../../store/subscription-format.ts';
 import {
   addSubscription,
   changeSubscription,
@@ -185,6 +184,7 @@ async function readTarget(context: Context<AppEnv>, { keys, eventHosts }: Servic
     return { errors: [{ pointer: '/url', code: 'format', message: `url: ${fault}` }], total: 1 };
   };
   const { url, types, format } = readInput(await readBody(context.req.raw), read);
-  if (format === 'chat') return { url, types: storedTypes(types ?? CHAT_TYPES, rules.own.origin) };
-  return { url, types: storedTypes(types ?? EVENT_TYPES) };
+  const isChat = format === 'chat';
+  const subscribed = types ?? (isChat ? CHAT_TYPES : EVENT_TYPES);
+  return { url, types: ` ${subscribed.join(' ')} `, chatOrigin: isChat ? rules.own.origin : null };
 }

@@ -44,7 +44,7 @@ export const subscriptions = sqliteTable(
     id: text().notNull(),
     createdAt: integer('created_at').notNull(),
     url: text().notNull(),
-    /** The subscribed event types and the format (`subscription-format.ts`), separated by spaces, with a space at each end. */
+    /** The subscribed event types, separated by spaces, with a space at each end. */
     types: text().notNull(),
     /** Stored unhashed, because it signs deliveries. */
     secret: text().notNull(),
@@ -53,6 +53,8 @@ export const subscriptions = sqliteTable(
     /** When the receiver answered that it is permanently gone. */
     disabledAt: integer('disabled_at'),
     deployments: deploymentLimit(),
+    /** For a chat: the server's address at which the subscription was made. Null if it gets events. */
+    chatOrigin: text('chat_origin'),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),

@@ -1,7 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { migrate, migrationNames } from '../../../server/database.ts';
+import { connectPostgres } from '../../../server/postgres/d1.ts';
 import { openPostgres } from '../../../server/postgres/migrate.ts';
+import { EARLIER_PLANS, EXPECTED_PLANS, READ_PLANS } from '../../unit/server/earlier-approvals.ts';
 import { createDatabase } from './instance.ts';
 
 const sqlite = new DatabaseSync(':memory:');
@@ -11,7 +14,7 @@ const url = await createDatabase();
 const [{ pool }, ...others] = await Promise.all([url, url, url].map(openPostgres));
 afterAll(() => Promise.all([pool.end(), ...others.map(({ close }) => close())]));
 
-const TABLES = `sqlite_master AS t, FUNCTION(t.name) AS p WHERE t.type = 'table' AND t.name NOT IN ('d1_migrations', 'sqlite_sequence')`;
+const TABLES = `sqlite_master AS t, FUNCTION(t.name) AS p WHERE t.type = 'table' AND t.name NOT IN ('d1_migrations', 'restow_defaults', 'sqlite_sequence')`;
 const tablesWith = (pragma: string) => TABLES.replace('FUNCTION', pragma);
 const OURS = `relnamespace = 'public'::regnamespace AND relname NOT LIKE 'restow%'`;
 
@@ -67,7 +70,21 @@ test('each migration since the first for PostgreSQL exists for both', () => {
   expect(migrationNames().filter((name) => name >= names[0])).toEqual(names);
 });
 
-test('the database of a newer version is refused', async () => {
+test('the approvals of earlier releases move into their columns', async () => {
+  const earlier = await createDatabase();
+  const { pool: before, close } = connectPostgres(earlier);
+  await before.query(readFileSync('migrations/postgres/0008_fleet.sql', 'utf8'));
+  await before.query("CREATE TABLE restow_migrations AS SELECT '0008_fleet.sql' AS name");
+  await before.query(EARLIER_PLANS);
+  await close();
+  const after = await openPostgres(earlier);
+  onTestFinished(after.close);
+  expect((await after.db.prepare(READ_PLANS).all()).results).toEqual(EXPECTED_PLANS);
+});
+
+test('the database of a newer version is refused, unless its migrations are additive', async () => {
+  await pool.query("INSERT INTO restow_migrations VALUES ('9998_future_additive.sql')");
+  await (await openPostgres(url)).close();
   await pool.query("INSERT INTO restow_migrations VALUES ('9999_future.sql')");
   await expect(openPostgres(url)).rejects.toThrow('a newer version of Restow');
 });

@@ -1,8 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getTableName } from 'drizzle-orm';
+import pg from 'pg';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../../../scripts/dev-server.ts';
+import { TABLES } from '../../../src/store/tables.ts';
 import { startServeProcess } from '../../unit/server/serve-process.ts';
 import { bundledCommand } from '../released/bundled-command.ts';
 import { checkOut } from '../released/checkout.ts';
@@ -15,9 +18,6 @@ const ALERT = {
   alerts: [{ status: 'firing', labels: {}, startsAt: '2026-12-01T08:00:00Z', fingerprint: 'a1' }],
 };
 
-/** A server of 0.15 sends the whole plan only with this header. */
-const WHOLE_PLAN = { 'Restow-Plan-Form': '0.6' };
-
 let folder: string;
 let today: string;
 beforeAll(async () => {
@@ -26,43 +26,69 @@ beforeAll(async () => {
   return () => rmSync(folder, { recursive: true });
 }, 600_000);
 
-test(`servers of ${PREVIOUS} and of today share a database, and lose no alert or job`, {
+async function serve(bin: string, database: string) {
+  const flags = ['--database', database, '--threads', '1'];
+  const server = await startServeProcess({ port: await freePort(), state: '', flags, bin });
+  onTestFinished(server.stop);
+  return server;
+}
+
+/** Uploads an input, and lets an alert ask for a plan. @returns the path of the proposed plan */
+async function alerted(url: string, { name, body, query }: (typeof RELEASE_INPUTS)[number]): Promise<string> {
+  await ask('PUT', `${url}/v1/deployments/${name}/snapshot?${query}`, body);
+  const endpoint = await ask('POST', `${url}/v1/webhook-endpoints`, {
+    source: 'alertmanager',
+    deployment: name,
+  });
+  const { outcome, planUrl } = await ask('POST', `${endpoint.url}?secret=${endpoint.secret}`, ALERT);
+  expect(outcome, name).toBe('job');
+  await expect
+    .poll(() => ask('GET', url + planUrl), { timeout: 100_000, interval: 200 })
+    .toMatchObject({ state: 'proposed' });
+  return planUrl;
+}
+
+test(`the plans that a server of ${PREVIOUS} approved can be claimed after an upgrade`, {
   timeout: 600_000,
 }, async () => {
-  const flags = ['--database', await createDatabase(), '--threads', '1'];
-  const serve = async (bin: string): Promise<string> => {
-    const { url, stop } = await startServeProcess({ port: await freePort(), state: '', flags, bin });
-    onTestFinished(stop);
-    return url;
-  };
-  const current = await serve(today);
-  const old = await serve(await bundledCommand(checkOut(RELEASE_COMMITS[PREVIOUS], folder), folder));
+  const database = await createDatabase();
+  const old = await serve(
+    await bundledCommand(checkOut(RELEASE_COMMITS[PREVIOUS], folder), folder),
+    database,
+  );
+  const slots = new Map<string, unknown>();
+  for (const input of RELEASE_INPUTS) {
+    const path = await alerted(old.url, input);
+    await ask('POST', `${old.url}${path}/approve`, {});
+    slots.set(path, (await ask('GET', old.url + path)).plan.slots);
+  }
+  await old.stop();
 
-  for (const { name, body, query } of RELEASE_INPUTS)
-    for (const [i, [uploader, alerted]] of [
-      [current, old],
-      [old, current],
-    ].entries()) {
-      const deployment = `${name}-${i}`;
-      await ask('PUT', `${uploader}/v1/deployments/${deployment}/snapshot?${query}`, body);
-      const { url, secret } = await ask('POST', `${alerted}/v1/webhook-endpoints`, {
-        source: 'alertmanager',
-        deployment,
-      });
-      const { outcome, planUrl } = await ask('POST', `${url}?secret=${secret}`, ALERT);
-      expect(outcome, deployment).toBe('job');
-      const read = (server: string) => ask('GET', server + planUrl, undefined, WHOLE_PLAN);
-      await expect
-        .poll(() => read(old), { timeout: 100_000, interval: 200 })
-        .toMatchObject({ state: 'proposed' });
-      expect((await read(old)).plan, deployment).toEqual((await read(current)).plan);
-      expect(await ask('POST', `${old}${planUrl}/approve`, {})).toMatchObject({ state: 'approved' });
-    }
+  const { url } = await serve(today, database);
+  for (const [path, before] of slots) {
+    const { state, approvedBy, plan } = await ask('GET', url + path);
+    expect([state, approvedBy, plan.slots], path).toEqual(['approved', 'person', before]);
+    expect(await ask('POST', `${url}${path}/claims`, { seconds: 60 })).toMatchObject({ state: 'claimed' });
+  }
+});
 
-  const [{ body, query }] = RELEASE_INPUTS;
-  const made = await fetch(`${current}/v1/plans?${query}`, { method: 'POST', body: JSON.stringify(body) });
-  const stored = made.headers.get('Location');
-  expect(await ask('GET', old + stored, undefined, WHOLE_PLAN)).toEqual(await made.json());
-  const earlier = await fetch(`${old}/v1/plans?${query}`, { method: 'POST', body: JSON.stringify(body) });
-  expect(await ask('GET', current + earlier.headers.get('Location'))).toHaveProperty('rules');
+test('servers keep working, and start, after a later release has added columns and a table', {
+  timeout: 600_000,
+}, async () => {
+  const database = await createDatabase();
+  const running = await serve(today, database);
+  await alerted(running.url, RELEASE_INPUTS[0]);
+  const client = new pg.Client(database);
+  await client.connect();
+  const additions = TABLES.map(({ table }) => `ALTER TABLE ${getTableName(table)} ADD later text`);
+  await client
+    .query(
+      `${additions.join(';')}; CREATE TABLE later (tenant text);
+      INSERT INTO restow_migrations VALUES ('9999_later_additive.sql')`,
+    )
+    .finally(() => client.end());
+  for (const [i, { url }] of [running, await serve(today, database)].entries()) {
+    const path = await alerted(url, RELEASE_INPUTS[i + 1]);
+    expect(await ask('POST', `${url}${path}/approve`, {})).toMatchObject({ state: 'approved' });
+  }
 });

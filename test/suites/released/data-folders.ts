@@ -7,6 +7,7 @@ import { startServer } from '../../../server/server.ts';
 import type { Location } from '../../../server/storage.ts';
 import { ask } from './inputs.ts';
 import { RELEASES } from './releases.ts';
+import { expectStoredFacts } from './stored-facts.ts';
 
 /** The folders that `restow serve` left when it was killed, and its last responses. Never regenerate them. */
 export const DATA_FOLDERS = RELEASES.slice(1).map(({ commit, number }) => [
@@ -54,6 +55,7 @@ export async function expectReleasedAnswers(folder: string, location: Location):
   };
   for (const [path, body] of Object.entries(released.responses))
     expect(await (await fetch(server.url + path, { headers })).json(), path).toMatchObject(body);
+  await expectStoredFacts(folder, server.url, headers);
   const open = Object.keys(released.responses).find((path) => path.includes('/boutique/plans/'));
   const approved = await fetch(`${server.url}${open}/approve`, { method: 'POST', headers, body: '{}' });
   expect(await approved.json()).toMatchObject({ state: 'approved' });

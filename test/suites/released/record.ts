@@ -93,6 +93,8 @@ async function recordAgent(): Promise<void> {
     await site.until(() => configMaps()['restow-run']?.progress.includes('"arrive"'));
     save(`agent-state-${release}.json`, { configMaps: configMaps(), chartValues });
   });
+  const { recordPausedRun } = await import('./paused-run.ts');
+  save(`paused-run-${release}.json.gz`, Buffer.from(JSON.stringify(await recordPausedRun())));
 }
 
 save(`settings-${release}.json`, withConfig({ config: `test/suites/released/settings-${release}.yaml` }));

@@ -45,11 +45,10 @@ export class SimulatedService {
   readonly #app;
   #endPoll: (() => void) | undefined;
 
-  constructor(query: (text: string) => Sample[]) {
+  constructor(query: (text: string) => Sample[], sqlite = new DatabaseSync(':memory:'), firstSerial = 0) {
     makeRepeatable();
-    const sqlite = new DatabaseSync(':memory:');
     migrate(sqlite);
-    let serial = 0;
+    let serial = firstSerial;
     this.#parts = {
       db: asD1(sqlite),
       solverVersion: SOLVER_VERSION,

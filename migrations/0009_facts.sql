@@ -1,0 +1,38 @@
+ALTER TABLE `deployment_plans` ADD `approved_by` text;--> statement-breakpoint
+ALTER TABLE `deployment_plans` ADD `approval_reason` text;--> statement-breakpoint
+ALTER TABLE `deployments` ADD `first_cluster_id` text;--> statement-breakpoint
+ALTER TABLE `deployments` ADD `accepts_any_cluster` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
+ALTER TABLE `subscriptions` ADD `chat_origin` text;--> statement-breakpoint
+-- Servers of 0.16 created this table outside the migrations.
+CREATE TABLE IF NOT EXISTS restow_defaults (retention text NOT NULL);--> statement-breakpoint
+-- Up to 0.16, an approved plan's reason told its approver, and a claim copied both into the summary.
+UPDATE deployment_plans SET
+  approved_by = json_extract(summary, '$.approvedBy'),
+  approval_reason = json_extract(summary, '$.approvalReason'),
+  summary = json_remove(summary, '$.approvedBy', '$.approvalReason')
+WHERE claim IS NOT NULL AND summary LIKE '%,"approvedBy":"%';--> statement-breakpoint
+UPDATE deployment_plans SET
+  approved_by = CASE WHEN reason = 'Approved by policy.' THEN 'policy' ELSE 'person' END,
+  approval_reason = reason
+WHERE state = 'approved';--> statement-breakpoint
+-- For a claim of an earlier release, only the audit log tells that the policy alone has approved the plan.
+UPDATE deployment_plans SET approved_by = 'policy'
+WHERE state = 'claimed' AND approved_by IS NULL AND (
+  SELECT count(*) = 1 AND min(actor) = 'policy' FROM audit_entries AS entry
+  WHERE entry.tenant = deployment_plans.tenant AND entry.created_at >= deployment_plans.created_at
+    AND entry.action = 'approvePlan' AND entry.subject = deployment_plans.id);--> statement-breakpoint
+-- 0.16 kept a deployment's binding among its texts, where a text this short is not compressed.
+UPDATE deployments SET
+  first_cluster_id = (
+    SELECT chunk.json FROM deployment_texts AS chunk
+    WHERE chunk.tenant = deployments.tenant AND chunk.deployment = deployments.id AND chunk.key = 'first-cluster'),
+  accepts_any_cluster = (
+    SELECT count(*) FROM deployment_texts AS chunk
+    WHERE chunk.tenant = deployments.tenant AND chunk.deployment = deployments.id AND chunk.key = 'any-cluster');--> statement-breakpoint
+DELETE FROM deployment_texts WHERE (tenant, deployment, key) IN (
+  SELECT tenant, id, 'first-cluster' FROM deployments UNION ALL SELECT tenant, id, 'any-cluster' FROM deployments);--> statement-breakpoint
+-- 0.16 kept a chat's origin as the last word among the event types.
+UPDATE subscriptions SET
+  chat_origin = trim(substr(types, instr(types, ' chat=') + 6)),
+  types = substr(types, 1, instr(types, ' chat='))
+WHERE instr(types, ' chat=') > 0;

@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
+import { expect, test } from 'vitest';
+import { isAdditive, migrate, migrationNames, pendingMigrations } from '../../../server/database.ts';
+import { EARLIER_PLANS, EXPECTED_PLANS, READ_PLANS } from './earlier-approvals.ts';
+
+/** A new table, an index that forbids nothing, or a column that an insert may leave out. */
+function onlyAdds(sql: string): boolean {
+  return sql
+    .replace(/--.*/g, '')
+    .split(';')
+    .map((statement) => statement.trim())
+    .filter(Boolean)
+    .every(
+      (statement) =>
+        /^CREATE (TABLE|INDEX) /.test(statement) ||
+        (/^ALTER TABLE \S+ ADD (?!CONSTRAINT)/.test(statement) &&
+          (!statement.includes('NOT NULL') || statement.includes('DEFAULT'))),
+    );
+}
+
+test('a migration that is named additive only adds tables and optional columns', () => {
+  const read = (name: string) => readFileSync(`migrations/${name}`, 'utf8');
+  expect([onlyAdds(read('0008_fleet.sql')), onlyAdds(read('0009_facts.sql'))]).toEqual([true, false]);
+  const names = [...migrationNames(), ...migrationNames('postgres').map((name) => `postgres/${name}`)];
+  expect(names.filter((name) => isAdditive(name) && !onlyAdds(read(name)))).toEqual([]);
+});
+
+test('a later migration is accepted only if it is additive', () => {
+  expect(pendingMigrations(['1_a.sql'], ['1_a.sql', '2_b_additive.sql'])).toEqual([]);
+  expect(() => pendingMigrations(['1_a.sql'], ['1_a.sql', '2_b_additive.sql', '3_c.sql'])).toThrow('3_c.sql');
+});
+
+test('the approvals of earlier releases move into their columns', () => {
+  const sqlite = new DatabaseSync(':memory:');
+  migrate(sqlite, migrationNames().slice(0, 9));
+  sqlite.exec(EARLIER_PLANS);
+  migrate(sqlite);
+  expect(sqlite.prepare(READ_PLANS).all()).toEqual(EXPECTED_PLANS);
+});
