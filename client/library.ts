@@ -11,22 +11,22 @@ import { AMOUNT_RULES } from '../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../src/model/input/document-order.ts';
 import { structureOf } from '../src/model/input/structure.ts';
 import type { InputError, InputErrors } from '../src/model/input-error.ts';
-import { withAlphaInObjective, withFullOptions } from '../src/model/options/alpha.ts';
 import { inherited, withLeftOut } from '../src/model/options/inherit.ts';
-import { nodeSelectorsOf } from '../src/model/options/node-choice.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan, PlanClaim } from '../src/model/plan.ts';
 import { withoutUnknown } from '../src/model/read-plan.ts';
-import { readCheck, readPlanRequest } from '../src/model/read-request.ts';
+import { type PlanRequest, readCheck, readPlanRequest } from '../src/model/read-request.ts';
 import { mistakesIn, unpricedTrafficIn } from '../src/model/request/refuse-mistakes.ts';
 import { type Snapshot, Snapshot as SnapshotSchema } from '../src/model/snapshot.ts';
 import { ErrorList } from '../src/model/values/error-list.ts';
 import { isRecord } from '../src/model/values/records.ts';
-import { holdsSnapshot, prepareDump } from '../src/planning/input.ts';
+import { holdsSnapshot } from '../src/planning/input.ts';
 import type { Report } from '../src/planning/report/format.ts';
 import { createReport } from '../src/planning/report/report.ts';
+import { type RequestSettings, type Sources, toCluster, toRequest } from '../src/planning/request.ts';
 import { keepingExclusions } from '../src/planning/settings/combine.ts';
-import { type Permissions, withPermissions } from '../src/planning/solve-request.ts';
+import { withOptionsInFull } from '../src/planning/settings/read.ts';
+import type { Permissions } from '../src/planning/solve-request.ts';
 import { Prices } from '../src/prices/format.ts';
 import { checkWithWarnings } from '../src/reasons/check-warnings.ts';
 import { planValid } from './planner/embedded.ts';
@@ -74,7 +74,7 @@ export async function plan(input: Input, options?: Options): Promise<Plan> {
 /**
  * The plan, what it means for the cluster, and what else could be saved. Missing prices of a dump are estimated.
  * @param input a snapshot, the result of `toSnapshot`, or a dump: its objects, its text or a stream of its bytes
- * @param settings what the plan may use; for a dump also its prices and pins
+ * @param settings what the plan may use; its prices, and for a dump its pins
  * @throws InvalidInputError
  */
 export async function report(
@@ -82,31 +82,13 @@ export async function report(
   options?: Options,
   { catalog, spot, arm, restarts, allowRecreate, rightSize, ...settings }: ReportSettings = {},
 ): Promise<Report> {
-  const offered = typeof catalog === 'object' ? catalog : undefined;
-  const conversion = {
-    estimatePrices: true,
-    ...(!settings.prices && !settings.nodePrices && offered),
-    ...settings,
-    ...(offered && { catalog: offered }),
-  };
-  const source = holdsSnapshot(input)
-    ? (input as Input)
-    : converted(await objectsOf(input), conversion, options);
-  const request = requestOf(source, options);
-  const { snapshot } = valid(readPlanRequest(request));
-  const permissions = {
-    catalog: Boolean(catalog),
-    spot,
-    arm,
-    restarts,
-    allowRecreate,
-    rightSize,
-    unpin: settings.unpin,
-    crossRegions: settings.crossRegions,
-  };
-  return createReport(withPermissions({ snapshot, options: request.options }, permissions), (each) =>
-    plan(each),
-  );
+  const [files, conversion] = inputsOf({ ...settings, ...(typeof catalog === 'object' && { catalog }) });
+  const stated = holdsSnapshot(input) ? requestOf(input as Input, options) : undefined;
+  const cluster = stated ? valid(readPlanRequest(stated)) : await objectsOf(input);
+  const permissions = { catalog: Boolean(catalog), spot, arm, restarts, allowRecreate, rightSize };
+  const asked = { ...conversion, ...permissions, options: stated?.options ?? fullOptions(options) };
+  const request = attempt(() => toRequest({ ...files, cluster }, asked));
+  return createReport(request, (each) => plan(each));
 }
 
 /** Checks a plan's moves and figures, by default under the options that it states. @throws InvalidInputError */
@@ -158,35 +140,49 @@ async function objectsOf(dump: string | object): Promise<ObjectSet> {
   return set;
 }
 
-function converted(objects: ObjectSet, given: Settings, options?: Options): ClusterSnapshot {
-  const settings = copyOf(given);
+function converted(cluster: ObjectSet, given: Settings): ClusterSnapshot {
+  const [files, settings] = inputsOf(given);
+  const { options: _, ...result } = attempt(() =>
+    toCluster({ ...files, cluster }, { ...settings, estimatePrices: settings.estimatePrices ?? false }),
+  );
+  return result;
+}
+
+function inputsOf(given: Settings): [Omit<Sources, 'cluster'>, RequestSettings] {
+  const all = copyOf(given);
   const errors = new ErrorList();
-  checkSettings(settings, [], errors);
-  if (errors.total > 0) throw new InvalidInputError(inDocumentOrder(settings, '', [errors]));
-  try {
-    return valid(
-      prepareDump(objects, {
-        ...settings,
-        pools: nodeSelectorsOf(options ?? {}),
-        holdLocations: options?.holdLocations,
-      }),
-    );
-  } catch (error) {
-    throw asInvalid(error);
-  }
+  checkSettings(all, [], errors);
+  if (errors.total > 0) throw new InvalidInputError(inDocumentOrder(all, '', [errors]));
+  const { catalog, calls, emptyDirs, unpin, crossRegions, offer, estimatePrices, ...book } = all;
+  const prices = Object.values(book).some((value) => value !== undefined) ? book : undefined;
+  return [
+    { prices, catalog },
+    { calls, emptyDirs, unpin, crossRegions, offer, estimatePrices },
+  ];
+}
+
+function fullOptions(options: Options | undefined = {}): Options {
+  return (valid(withOptionsInFull({ options: copyOf(options) })).document as PlanRequest).options;
 }
 
 function requestOf(input: Input, given: Options | undefined): { snapshot: unknown; options: Options } {
-  const options = withAlphaInObjective(given);
-  const request =
-    isRecord(input) && 'snapshot' in input ? withFullOptions(input) : { snapshot: input, options: {} };
-  const standing = inherited(request.options ?? {}, options ?? {});
-  const asked = copyOf({
-    snapshot: request.snapshot as Snapshot,
-    options: { ...standing.kept, ...keepingExclusions(standing.kept, options ?? {}) },
-  });
+  const options = fullOptions(given) ?? {};
+  const request = isRecord(input) && 'snapshot' in input ? input : { snapshot: input, options: {} };
+  const standing = inherited(fullOptions(request.options as Options) ?? {}, options);
+  const asked = {
+    snapshot: copyOf(request.snapshot as Snapshot),
+    options: { ...standing.kept, ...keepingExclusions(standing.kept, options) },
+  };
   if (standing.leftOut.length > 0) valid(readPlanRequest(asked));
   return withLeftOut(asked, standing);
+}
+
+function attempt<T extends object>(read: () => T | InputErrors): T {
+  try {
+    return valid(read());
+  } catch (error) {
+    throw asInvalid(error);
+  }
 }
 
 /** The readers round in place, and the caller's objects must not change. */

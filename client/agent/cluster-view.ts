@@ -26,13 +26,8 @@ export async function viewCluster(
   { mode, prices, prometheus, usage, policy, planning, runPolicy }: AgentConfig,
   warn: (text: string) => void,
 ): Promise<ClusterView> {
-  const settings = {
-    ...(await pricesOf({ prometheus }, warn)),
-    ...prices,
-    pools: planning?.options.pools,
-    holdLocations: planning?.options.holdLocations,
-  };
-  const state = await prepareLive(kube, settings, usage);
+  const book = { ...(await pricesOf({ prometheus }, warn)), ...prices };
+  const state = await prepareLive(kube, { prices: book }, { ...prices, options: planning?.options }, usage);
   // In report mode the agent has no permission to look at the gate.
   const impossible =
     mode === 'report' ? await unsupportedIn(kube, state) : await unsupportedHere(kube, state, policy);

@@ -1,7 +1,10 @@
 import { SPECIAL_KINDS } from '../../src/kubernetes/machines/machine-type.ts';
+import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/pins/empty-dirs.ts';
 import { UNPIN_VALUES } from '../../src/model/snapshot/assumptions.ts';
+import { nameList } from '../../src/model/values/name-list.ts';
 import type { Network } from '../../src/network/with-network.ts';
-import { type FlagValues, flagHelp, switchFlag, valueFlag } from '../terminal/flags.ts';
+import type { ConversionSettings, RequestSettings } from '../../src/planning/request.ts';
+import { type FlagValues, flagHelp, oneOf, switchFlag, valueFlag } from '../terminal/flags.ts';
 import { USAGE_FLAGS } from './usage.ts';
 
 export const CONNECTION_FLAGS = {
@@ -37,3 +40,20 @@ export type ClusterValues = FlagValues<typeof CLUSTER_FLAGS> & {
   readonly planned?: Network | undefined;
   readonly readText?: ((file: string) => string) | undefined;
 };
+
+/** @throws UsageError */
+export function conversionOf({
+  offer,
+  unpin,
+  'empty-dirs': emptyDirs,
+  'cross-regions': crossRegions,
+}: ClusterValues): ConversionSettings & Pick<RequestSettings, 'offer'> {
+  return {
+    ...(offer !== undefined && { offer: nameList(offer).map((kind) => oneOf('offer', kind, SPECIAL_KINDS)) }),
+    ...(crossRegions && { crossRegions }),
+    ...(unpin && {
+      unpin: unpin.flatMap(nameList).map((pin) => oneOf('unpin', pin, UNPIN_VALUES)),
+    }),
+    ...(emptyDirs !== undefined && { emptyDirs: oneOf('empty-dirs', emptyDirs, EMPTY_DIR_POLICIES) }),
+  };
+}

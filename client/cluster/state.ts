@@ -1,15 +1,12 @@
 import type { JsonRecord } from '../../src/input/record.ts';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
-import { type ClusterSnapshot, type Given, toSnapshot } from '../../src/kubernetes/to-snapshot.ts';
-import { inDocumentOrder } from '../../src/model/input/document-order.ts';
+import type { ClusterSnapshot, Given } from '../../src/kubernetes/to-snapshot.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { PlanClaim } from '../../src/model/plan.ts';
 import { notesIn } from '../../src/model/snapshot/notes.ts';
-import { ErrorList } from '../../src/model/values/error-list.ts';
 import { plannedPlaces } from '../../src/model/warnings/future-places.ts';
-import { ObjectIndex } from '../../src/planning/object-index.ts';
-import { withCurrentUsage, withGroupLabels, withServices } from '../../src/planning/prepare.ts';
-import type { GivenPrices } from '../../src/prices/format.ts';
+import { withGroupLabels } from '../../src/planning/prepare.ts';
+import { type ConversionSettings, toObservedCluster } from '../../src/planning/request.ts';
 import { Failure } from '../terminal/failure.ts';
 import { objectErrorText } from '../terminal/input-errors.ts';
 import type { Collected } from './collect.ts';
@@ -35,23 +32,13 @@ export interface ClusterState extends ClusterSnapshot {
  */
 export function read(
   collected: Collected,
-  prices: Given & GivenPrices,
+  settings: Given & ConversionSettings,
   title: string,
   addOns: readonly JsonRecord[] = [],
 ): ClusterState {
-  const errors = new ErrorList();
-  const { objects } = collected;
-  const cluster = toSnapshot(
-    objects,
-    { ...prices, nodeGroups: [...(prices.nodeGroups ?? []), ...addOns] },
-    errors,
-  );
-  if (errors.total > 0)
-    throw new Failure(objectErrorText(title, inDocumentOrder({ objects }, '', [errors])), 2);
-  const index = new ObjectIndex({ items: [...objects.items, ...addOns] });
-  const snapshot = prices.readsUsage ? withCurrentUsage(cluster.snapshot, index) : cluster.snapshot;
-  const { workloads } = withServices(snapshot.workloads, index, readNodes(collected.all('Node')));
-  return { ...cluster, snapshot: { ...snapshot, workloads }, collected, addOns };
+  const cluster = toObservedCluster(collected.objects, addOns, settings);
+  if ('errors' in cluster) throw new Failure(objectErrorText(title, cluster), 2);
+  return { ...cluster, collected, addOns };
 }
 
 /** Restores the node labels that pools select by, which snapshots otherwise omit. */
@@ -66,7 +53,7 @@ export function assumedBy({
   rules,
   warnings,
   slots = [],
-}: Partial<PlanClaim>): GivenPrices {
+}: Partial<PlanClaim>): ConversionSettings {
   const places = plannedPlaces({ warnings, slots });
   const { estimatedPrices } = assumptions;
   const { ignoresResizes, ignoresFaults, readsUsage } = notesIn({ warnings });

@@ -1,5 +1,5 @@
 import { sayCluster } from '../cluster/connect.ts';
-import { CLUSTER_FLAGS, CLUSTER_HELP } from '../cluster/flags.ts';
+import { CLUSTER_FLAGS, CLUSTER_HELP, conversionOf } from '../cluster/flags.ts';
 import { Kube } from '../cluster/kube.ts';
 import { pricesOf } from '../cluster/prices.ts';
 import { seen } from '../cluster/source.ts';
@@ -30,7 +30,7 @@ ${OUTPUT_HELP}`,
     const kube = values.objects === undefined ? new Kube(values) : undefined;
     if (kube) sayCluster(kube, terminal);
     const { server, cluster } = kube
-      ? await examine(kube, await pricesOf(values))
+      ? await examine(kube, { ...conversionOf(values), ...(await pricesOf(values)) })
       : { server: undefined, cluster: await seen(values) };
     const findings = diagnose(server, cluster);
     terminal.out(format({ findings }, () => findingsTable(findings)));

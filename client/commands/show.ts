@@ -3,7 +3,6 @@ import { comparePlans, compareSavedPlans } from '../../src/comparisons/compare-p
 import type { PlanComparison } from '../../src/comparisons/comparison.ts';
 import type { JsonRecord } from '../../src/input/record.ts';
 import { checkPlan } from '../../src/model/check/index.ts';
-import { nodeSelectorsOf } from '../../src/model/options/node-choice.ts';
 import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { readPlanRequest } from '../../src/model/read-request.ts';
@@ -140,7 +139,7 @@ function reportIn(document: JsonRecord, plan: Plan): Report | undefined {
 
 async function snapshotFor({ options }: Plan, values: Values, terminal: Terminal): Promise<Snapshot> {
   const source = { ...values, holdLocations: options.holdLocations };
-  const { snapshot } = await seenForPlanning(source, terminal, nodeSelectorsOf(options));
+  const { snapshot } = await seenForPlanning(source, terminal, { options });
   const request = readPlanRequest({ snapshot, options });
   if ('errors' in request) throw misfit(values, invalidRequest(request).message);
   return request.snapshot;

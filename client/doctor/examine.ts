@@ -2,7 +2,8 @@ import type { EndpointSlice } from 'kubernetes-types/discovery/v1';
 import { Unvalidated } from '../../src/kubernetes/input/unvalidated.ts';
 import { matches, readSelector } from '../../src/kubernetes/scheduling/label-selector.ts';
 import { ErrorList } from '../../src/model/values/error-list.ts';
-import type { GivenPrices } from '../../src/prices/format.ts';
+import type { ConversionSettings } from '../../src/planning/request.ts';
+import type { PriceBook } from '../../src/prices/format.ts';
 import { isAllowed } from '../cluster/access-review.ts';
 import { collectServices } from '../cluster/add-ons.ts';
 import { throwUnless } from '../cluster/api-error.ts';
@@ -23,7 +24,7 @@ import { type ConfiguredWebhook, deadWebhooks, type Webhook } from './webhooks.t
 /** Reads whatever the user has permission for, and makes no request that would be forbidden. */
 export async function examine(
   kube: Kube,
-  prices: GivenPrices,
+  prices: PriceBook & ConversionSettings,
 ): Promise<{ server: Server; cluster: ClusterState | undefined }> {
   const seesLeases = await isAllowed(kube, {
     group: 'coordination.k8s.io',

@@ -1,18 +1,18 @@
-import { nodeSelectorsOf } from '../../src/model/options/node-choice.ts';
 import { Options } from '../../src/model/options.ts';
 import { type PlanRequest, readPlanRequest } from '../../src/model/read-request.ts';
 import { optionMistakesIn, unpricedTrafficIn } from '../../src/model/request/refuse-mistakes.ts';
 import { withTrafficPrices } from '../../src/model/request/traffic-prices.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { CatalogSettings } from '../../src/planning/alternatives.ts';
+import { permissionsOf } from '../../src/planning/request.ts';
 import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
 import { connect } from '../cluster/connect.ts';
 import type { ClusterValues } from '../cluster/flags.ts';
+import { conversionOf } from '../cluster/flags.ts';
 import { seenForPlanning } from '../cluster/source.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
-import { pricesFileOf } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';
 import { oneOf, UsageError } from '../terminal/flags.ts';
 import { invalidRequest } from '../terminal/input-errors.ts';
@@ -32,22 +32,16 @@ export async function readRequest(
   terminal: Terminal,
   deferOffers?: CatalogSettings['deferOffers'],
 ): Promise<PlanRequest> {
-  const pools = nodeSelectorsOf(chosenOptions(values));
   const manifests = await manifestsOf(values);
-  const opensNodes =
-    manifests ||
-    values.catalog !== undefined ||
-    values.spot ||
-    values.arm ||
-    'openable' in chosenOptions(values);
-  const source = {
-    ...values,
-    prices: pricesFileOf(values),
-    manifests,
-    opensNodes: Boolean(opensNodes),
-    holdLocations: chosenOptions(values).holdLocations,
+  const { catalog, spot, arm } = values;
+  const chosen = chosenOptions(values);
+  const settings = {
+    ...conversionOf(values),
+    ...{ spot, arm, rightSize: values['right-size'], catalog: catalog === undefined ? undefined : true },
+    // Options of the wrong form are refused below, by the names of their flags.
+    options: Options.safeParse(chosen).success ? chosen : {},
   };
-  const cluster = await seenForPlanning(source, terminal, pools, opensNodes ? undefined : deferOffers);
+  const cluster = await seenForPlanning(values, terminal, settings, { manifests, deferOffers });
   if (manifests && cluster.origin === 'snapshot')
     throw new UsageError('--add needs a dump or a cluster, not a snapshot');
   if (cluster.origin === 'snapshot' && values.catalog)
@@ -69,10 +63,9 @@ export async function readRequest(
   const asked = { snapshot, options: options as Options };
   const refused = read && 'errors' in read ? read : (optionMistakesIn(asked) ?? unpricedTrafficIn(asked));
   if (refused) throw withFlagNames(invalidRequest(refused), values);
-  const { catalog, spot, arm, unpin } = values;
   return withPermissions(
     { ...asked, snapshot: withTrafficPrices(snapshot, asked.options.openable) },
-    { catalog: (catalog ?? manifests) !== undefined, spot, arm, unpin, rightSize: values['right-size'] },
+    permissionsOf({ manifests }, settings),
   );
 }
 

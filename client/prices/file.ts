@@ -1,9 +1,9 @@
-import type { GivenPrices } from '../../src/prices/format.ts';
+import type { PriceBook } from '../../src/prices/format.ts';
 import { parsePrices } from '../../src/prices/parse.ts';
 import { failureIn, readText } from '../input/files.ts';
 
 /** Reads a price file or a catalog. @throws Failure */
-export function readPriceFile(file: string, warn: (text: string) => void): GivenPrices {
+export function readPriceFile(file: string, warn: (text: string) => void): PriceBook {
   try {
     return parsePrices(readText(file), (text) => warn(`${file}: ${text}`));
   } catch (error) {

@@ -5,10 +5,11 @@ import type { InputErrors } from '../../model/input-error.ts';
 import { CHANGED_AT_HEADER, formatOptionDates, type OptionDates } from '../../model/options/dates.ts';
 import { selectedKeys } from '../../model/options/node-choice.ts';
 import { Options } from '../../model/options.ts';
-import { readOptions } from '../../model/read-options.ts';
 import { readPlanRequest } from '../../model/read-request.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { isSame } from '../../planning/settings/combine.ts';
+import { isSame, type Split } from '../../planning/settings/combine.ts';
+import { PlanningSettings } from '../../planning/settings/definition.ts';
+import { settingsReader } from '../../planning/settings/read.ts';
 import { type StoredOptions, withPermittedOffers } from '../../planning/stored-options.ts';
 import { audit } from '../../store/audit.ts';
 import {
@@ -134,12 +135,27 @@ function storable({ evacuate, drain }: StoredOptions): object | InputErrors {
   return evacuate ? { errors: [{ code: 'contradiction', pointer: '/evacuate', message }], total: 1 } : {};
 }
 
+const readSettings = settingsReader(PlanningSettings.shape, true);
+
 /** Validates options against a valid snapshot. Names that the snapshot lacks are errors. */
-function readOptionsFor(snapshot: Snapshot, value: unknown): { options: Options } | InputErrors {
-  const read = readOptions(value);
+function readOptionsFor(snapshot: Snapshot, value: unknown): { options: StoredOptions } | InputErrors {
+  const read = readSettings(value);
   if ('errors' in read) return read;
-  const asked = readPlanRequest({ snapshot, options: read.options });
-  if (!('errors' in asked)) return read;
+  const {
+    options: stated,
+    catalog,
+    spot = false,
+    arm = false,
+    ...others
+  } = read.settings as Split<PlanningSettings>;
+  const [ofUpload] = Object.keys(others);
+  if (ofUpload) {
+    const message = `${ofUpload} changes the snapshot: send it with the upload, as PUT /v1/deployments/{name}/snapshot?${ofUpload}=…`;
+    return { errors: [{ code: 'unknown-field', pointer: `/${ofUpload}`, message }], total: 1 };
+  }
+  const asked = readPlanRequest({ snapshot, options: stated });
+  const options = { ...stated, ...((catalog || spot || arm) && { permitted: { catalog: true, spot, arm } }) };
+  if (!('errors' in asked)) return { options };
   const errors = asked.errors.map((error) => ({
     ...error,
     pointer: error.pointer.replace(/^\/options/, ''),

@@ -4,8 +4,8 @@ import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { hasErrors } from '../../model/input/snapshot-errors.ts';
 import { structureOf } from '../../model/input/structure.ts';
 import type { InputErrors } from '../../model/input-error.ts';
-import { withFullOptions } from '../../model/options/alpha.ts';
 import { ErrorList } from '../../model/values/error-list.ts';
+import { withOptionsInFull } from '../../planning/settings/read.ts';
 
 /** A reader for `readInput` that validates a body by its schema alone. It returns the fields or all errors. */
 export function fieldsOf<Schema extends z.ZodObject | z.ZodDiscriminatedUnion>(
@@ -13,7 +13,9 @@ export function fieldsOf<Schema extends z.ZodObject | z.ZodDiscriminatedUnion>(
 ): (value: unknown) => z.infer<Schema> | InputErrors {
   const check = structureOf(schema, AMOUNT_RULES);
   return (given) => {
-    const value = withFullOptions(given);
+    const full = withOptionsInFull(given);
+    if ('errors' in full) return full;
+    const { document: value } = full;
     const errors = new ErrorList();
     check(value, [], errors);
     return hasErrors([errors]) ? inDocumentOrder(value, '', [errors]) : (value as z.infer<Schema>);

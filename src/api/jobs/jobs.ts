@@ -72,7 +72,7 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
       digest: async (context) =>
         (await reader.bodyDigest(context, service)) ??
         sha256(JSON.stringify(await reader.read(context, service))),
-      query: reader.query,
+      ...reader.parameters,
       summary: 'Create a job',
       description:
         'Plans in the background. A first plan is available early and then improves. The final plan is identical to that of `POST /v1/plans`.',

@@ -7,8 +7,9 @@ import { Level, NodePrice, Plan, PlanClaim, Slot } from '../../model/plan.ts';
 import { readCheck } from '../../model/read-request.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { Violation } from '../../model/violation.ts';
+import { withOptionsInFull } from '../../planning/settings/read.ts';
 import { checkWithWarnings } from '../../reasons/check-warnings.ts';
-import { readBody, readInput } from '../http/body.ts';
+import { readBody, readInput, validate } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
 import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
@@ -88,9 +89,8 @@ export function checks(app: OpenAPIHono<AppEnv>, { maxBodyBytes }: Pick<Service,
     },
     async (context) => {
       const body = await readBody(context.req.raw, maxBodyBytes);
-      const { snapshot, options, plan } = readInput(body, (value) =>
-        readCheck(withEchoedOptions(value, 'plan')),
-      );
+      const { document } = readInput(body, withOptionsInFull);
+      const { snapshot, options, plan } = validate(withEchoedOptions(document, 'plan'), readCheck);
       const answer = checkWithWarnings(snapshot, options, plan, await snapshotDigest(snapshot, options));
       return context.json<z.infer<typeof Check>>(answer);
     },

@@ -3,7 +3,8 @@ import { comparePlans } from '../../comparisons/compare-plans.ts';
 import { compareSnapshots } from '../../comparisons/compare-snapshots.ts';
 import { Comparison, ComparisonRequest } from '../../comparisons/comparison.ts';
 import { readComparison } from '../../comparisons/read-request.ts';
-import { readBody, readInput } from '../http/body.ts';
+import { withOptionsInFull } from '../../planning/settings/read.ts';
+import { readBody, readInput, validate } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
 import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
@@ -43,7 +44,8 @@ export function comparisons(
       },
     },
     async (context) => {
-      const request = readInput(await readBody(context.req.raw, maxBodyBytes), readComparison);
+      const { document } = readInput(await readBody(context.req.raw, maxBodyBytes), withOptionsInFull);
+      const request = validate(document, readComparison);
       if (request.kind === 'snapshots')
         return context.json(await compareSnapshots(request.first, request.second));
       const { snapshot, options = {}, first, second, secondOptions } = request;

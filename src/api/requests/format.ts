@@ -122,14 +122,8 @@ export function requestBody(schema: z.ZodType, example: { snapshot: object } | o
 
 /** The query of a route that plans: every setting by its name. @param own the route's further fields */
 export function requestQuery(own: Fields = {}): z.ZodObject {
-  const { catalog, restarts, unpin, makeRoom, reserve } = TEXT_FIELDS;
   const options = z.unknown().describe('Options as JSON. They override those of the body.');
-  const fields: Fields = {
-    ...{ catalog, restarts, allowRecreate, rightSize, spot, arm, unpin, makeRoom, addNamespace, reserve },
-    options,
-    ...(TEXT_FIELDS as Fields),
-    ...own,
-  };
+  const fields: Fields = { options, ...(TEXT_FIELDS as Fields), ...own };
   return z.strictObject(
     Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, parameter(name, field)])),
   );

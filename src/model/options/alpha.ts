@@ -15,10 +15,3 @@ function isSameNumber(...values: [unknown, unknown]): boolean {
   );
   return values[0] === values[1] || first === second;
 }
-
-/** The same for the field `options` of a request or settings file. */
-export function withFullOptions<Given>(document: Given): Given {
-  const { options } = Object(document);
-  const full = withAlphaInObjective(options);
-  return full === options ? document : { ...document, options: full };
-}

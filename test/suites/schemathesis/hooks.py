@@ -23,6 +23,9 @@ ID = re.compile(r"\b([a-z]{3})_[0-9a-f]{32}\b")
 ROUNDED = re.compile(r"[sS]econds?$|^(hysteresisPercent|bandwidthHeadroom|scaleUp|threshold|count|maxShare)$|PerSlot$")
 # It also rounds money to 12 decimals before it checks the pattern and the length.
 LONG_DECIMAL = re.compile(r"\+?\d{0,12}\.\d{13,63}%?")
+# The schema shows only the full form of a setting. The reader also takes what its flag takes.
+SETTINGS = json.loads((ROOT / "openapi/settings.schema.json").read_text())["properties"]
+OPTIONS = json.loads((ROOT / "openapi/openapi.json").read_text())["components"]["schemas"]["Options"]["properties"]
 OWN_KEY = "key_" + os.environ["RESTOW_KEY"].split("_")[1]
 
 lock = threading.Lock()
@@ -45,9 +48,7 @@ def map_case(context, case):
             case.headers["Idempotency-Key"] = str(uuid.uuid4())
         # No schema says what the text of a setting means. One wrong value in forty would refuse every body.
         if any(each.name == "maxMoves" for each in context.operation.query):
-            flags = {name: text for name, text in (case.query or {}).items() if text in ("true", "false")}
-            # Nor can a schema say that the query must agree with the body.
-            case.query = {name: text for name, text in flags.items() if not has_field(case.body, name)}
+            case.query = {name: text for name, text in (case.query or {}).items() if text in ("true", "false")}
         if isinstance(case.body, dict | list):
             # What is not sent stays so: setting it would make it a body that breaks its schema.
             case.body = meaningful(case.body)
@@ -76,11 +77,21 @@ def before_add_examples(context, examples):
 
 @schemathesis.hook
 def filter_case(context, case):
-    return is_positive(case) or not has_rounded_fraction(case.body)
+    return is_positive(case) or not (has_rounded_fraction(case.body) or has_short_form(case.body))
 
 
-def has_field(value: object, name: str) -> bool:
-    return isinstance(value, dict) and (name in value or any(has_field(each, name) for each in value.values()))
+def has_short_form(body: object) -> bool:
+    """Whether a setting is text, a number or a list of those, where its full form has another type."""
+    if not isinstance(body, dict):
+        return False
+    kinds = {str: ("string",), int: ("integer", "number"), float: ("number",), list: ("array",)}
+    return has_short_form(body.get("options")) or any(
+        name in SETTINGS
+        and type(value) in kinds
+        and OPTIONS.get(name, {}).get("type") not in kinds[type(value)]
+        and not (isinstance(value, list) and any(isinstance(each, dict | list) for each in value))
+        for name, value in body.items()
+    )
 
 
 def has_rounded_fraction(value, name=""):

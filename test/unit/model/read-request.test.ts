@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { INPUT_ERROR_CODES } from '../../../src/model/input-error.ts';
-import { readOptions } from '../../../src/model/read-options.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
 import { readSnapshot } from '../../../src/model/read-snapshot.ts';
 import { errorsOf, good, many, withValue } from './good-request.ts';
@@ -15,7 +14,6 @@ test('a valid request is returned unchanged, and options are optional', () => {
     options: { keepRoom: true },
   });
   expect(readSnapshot(body.snapshot)).toEqual({ snapshot: body.snapshot });
-  expect(readOptions(body.options)).toEqual({ options: body.options });
 });
 
 test('all workloads of a namespace must agree on whether a claim is shared between nodes', () => {

@@ -89,7 +89,7 @@ test.each(['', '# nothing yet', '{}'])('the network part %j gives a warning', as
 
 test.each([
   [asJson({ ...rounded.snapshot, options: {} }), '{"snapshot": …, "options": …}'],
-  [asJson(rounded.snapshot, 'drain=a,b'), '{"nodes": ["a", "b"]}'],
+  [asJson(rounded.snapshot, 'exclude=a,b'), '{"nodes": ["a", "b"]}'],
 ])('misplaced option %# is answered with its right form', async (sent, form) => {
   expect((await (await send('POST', 'plans', sent)).json<{ detail: string }>()).detail).toContain(form);
 });

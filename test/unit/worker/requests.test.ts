@@ -16,14 +16,11 @@ import {
 import { startApp } from './start-app.ts';
 
 test.each([
-  [{ options: { maxMoves: 1 } }, 'maxMoves=2', 400, /^maxMoves: given twice/],
-  [{ maxMoves: 1 }, 'maxMoves=2', 400, /^maxMoves: given twice/],
-  [{}, 'maxMoves=2&options={"maxMoves":1}', 400, /^maxMoves: given twice/],
-  [{ emptyDirs: 'stay' }, 'emptyDirs=move', 400, /^emptyDirs: given twice/],
+  [{ allowRecreate: true, options: { allowRecreate: false } }, '', 422, /^\/allowRecreate: .* given twice/],
   [{ maxMoves: 2, options: { maxMoves: 1 } }, '', 422, /^\/maxMoves: maxMoves is given twice/],
   [{ alpha: '1', objective: { kind: 'lexicographic' } }, '', 422, /^\/alpha: objective is given twice/],
   [{ maxMove: 1 }, '', 422, /^\/maxMove: .*did you mean maxMoves/],
-  [{ maxMoves: 'all' }, '', 422, /^\/maxMoves: expected a number/],
+  [{ maxMoves: 'all' }, '', 422, /^\/maxMoves: must be a non-negative integer/],
   [{}, 'maxMoves=all', 400, /^maxMoves: must be a non-negative integer/],
   [{}, 'maxMove=1', 400, /did you mean maxMoves/],
   [{}, 'exclude={"workload":["a"]}', 400, /^exclude.workload: .*did you mean workloads/],
@@ -45,13 +42,20 @@ test.each([
   [{ options: { restarts: 'none' } }, 'restarts=replicated', { restarts: 'replicated' }],
   [{ options: { allowRecreate: true } }, 'allowRecreate=false', { allowRecreate: false }],
   [{ allowRecreate: true }, 'allowRecreate=false', { allowRecreate: false }],
-  [{ allowRecreate: true, options: { allowRecreate: false } }, '', { allowRecreate: true }],
+  [{ options: { maxMoves: 1 } }, 'maxMoves=2', { maxMoves: 2 }],
+  [{ maxMoves: 1 }, 'maxMoves=2', { maxMoves: 2 }],
+  [{}, 'maxMoves=2&options={"maxMoves":1}', { maxMoves: 2 }],
+  [
+    { excludeWorkloads: 'shop/web' },
+    'excludeNodes=a',
+    { exclude: { nodes: ['a'], workloads: ['shop/web'] } },
+  ],
   [
     { config: { exclude: { workloads: ['shop/web'] } } },
     'exclude={"nodes":["a"]}',
     { exclude: { nodes: ['a'], workloads: ['shop/web'] } },
   ],
-])('%j with ?%s has the released precedence', async (fields, query, options) => {
+])('%j with ?%s lets the query win', async (fields, query, options) => {
   expect((await ROUTES['plans'](asJson({ objects: dump, ...fields }, query))).options).toMatchObject(options);
 });
 

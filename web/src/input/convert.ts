@@ -6,8 +6,9 @@ import { BILL_TERMS } from '../../../src/kubernetes/input/settings.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
 import type { UnpinValue } from '../../../src/model/snapshot/assumptions.ts';
 import { DEFAULT_CURRENCY } from '../../../src/model/snapshot.ts';
-import { prepareDump, readSavedRequest } from '../../../src/planning/input.ts';
-import type { GivenPrices } from '../../../src/prices/format.ts';
+import { readSavedRequest } from '../../../src/planning/input.ts';
+import { toCluster } from '../../../src/planning/request.ts';
+import type { PriceBook } from '../../../src/prices/format.ts';
 import { headOf, mount } from './files.ts';
 import { isNetworkFile, withNetworkFiles } from './network.ts';
 
@@ -64,8 +65,8 @@ export async function convert({ files, network = [], ...input }: Conversion): Pr
 }
 
 /** A CSV file has no place for commitments or other terms of the bill, so those of an earlier file stay. */
-function mergedPrices(files: readonly File[], read: (file: File) => GivenPrices): GivenPrices | undefined {
-  let merged: GivenPrices | undefined;
+function mergedPrices(files: readonly File[], read: (file: File) => PriceBook): PriceBook | undefined {
+  let merged: PriceBook | undefined;
   for (const file of files) {
     const later = read(file);
     const terms = Object.entries(merged ?? {}).filter(([name]) => name in BILL_TERMS && !(name in later));
@@ -95,11 +96,10 @@ async function readCluster({ title, files, unpin, ...input }: Conversion): Promi
   const [pricesFile, extra] = lists.filter((file) => file !== catalogFile);
   if (extra) throw new ReadError(`${extra.name}: choose one price file, and one with "catalog" in its name`);
   const notices: string[] = [];
-  const read = (file: File): GivenPrices => readPriceFile(mount(file), (text) => notices.push(text));
+  const read = (file: File): PriceBook => readPriceFile(mount(file), (text) => notices.push(text));
   const prices = mergedPrices([pricesFile ?? [], input.prices ?? []].flat(), read);
   const catalog = catalogFile && read(catalogFile);
-  const settings = { estimatePrices: true, unpin, ...(prices ?? catalog), catalog, notices };
-  const cluster = prepareDump(content.objects, settings);
+  const cluster = toCluster({ cluster: content.objects, prices, catalog, notices }, { unpin });
   if ('errors' in cluster) throw new ReadError(objectErrorText(title, cluster));
   return { snapshot: cluster.snapshot, options: {}, isDump: true, sideFiles: lists.map(({ name }) => name) };
 }

@@ -1,12 +1,13 @@
 /** A plan has one settings object. The form's fields, its JSON and the comparison's labels are views of it. */
-import type { InputError } from '../../../src/model/input-error.ts';
+
 import { derived } from '../../../src/model/options/inherit.ts';
 import type { Options } from '../../../src/model/options.ts';
-import { readOptions } from '../../../src/model/read-options.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
 import { UNPIN_VALUES, type UnpinValue } from '../../../src/model/snapshot/assumptions.ts';
 import { oneLine } from '../../../src/network/drawing.ts';
 import type { StepOptions } from '../../../src/planning/report/format.ts';
+import { PlanningSettings } from '../../../src/planning/settings/definition.ts';
+import { settingsReader } from '../../../src/planning/settings/read.ts';
 import { withPermissions } from '../../../src/planning/solve-request.ts';
 import type { Cluster } from '../input/convert.ts';
 import { InvalidSettings } from './invalid-settings.ts';
@@ -60,25 +61,16 @@ function optionsOf({ catalog, rightSize, spot, arm, crossRegions, unpin, ...opti
   return options;
 }
 
-/** The JSON can hold anything. @throws InvalidSettings */
-export function checkSettings(settings: Settings): void {
-  const read = readOptions(optionsOf(settings), '/options');
-  const wrong = (name: string, message: string): InputError => ({
-    pointer: `/options/${name}`,
-    code: 'format',
-    message,
-  });
-  const { unpin = [] } = settings;
-  const errors = [
-    ...('errors' in read ? read.errors : []),
-    ...OFFERS.filter((name) => typeof (settings[name] ?? false) !== 'boolean').map((name) =>
-      wrong(name, 'expected true or false'),
-    ),
-    ...(Array.isArray(unpin) && unpin.every((pin) => UNPIN_VALUES.includes(pin))
-      ? []
-      : [wrong('unpin', `expected a list with some of ${UNPIN_VALUES.join(', ')}`)]),
-  ];
-  if (errors.length > 0) throw new InvalidSettings(errors);
+const { emptyDirs: _, offer: __, ...OF_PAGE } = PlanningSettings.shape;
+const readSettings = settingsReader(OF_PAGE, true);
+
+/** The JSON can hold anything, and short forms too. @throws InvalidSettings */
+export function inFullForm(given: Settings): Settings {
+  const read = readSettings(given);
+  if ('errors' in read)
+    throw new InvalidSettings(read.errors.map((each) => ({ ...each, pointer: `/options${each.pointer}` })));
+  const { options, ...others } = read.settings;
+  return { ...options, ...others };
 }
 
 export function requestOf({ snapshot, isDump }: Cluster, settings: Settings): PlanRequest {

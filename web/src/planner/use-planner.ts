@@ -7,7 +7,7 @@ import { reportOn } from '../../../src/planning/report/report.ts';
 import { api, quickApi } from '../api/session.ts';
 import type { Cluster, Input } from '../input/convert.ts';
 import { readInput } from '../input/read.ts';
-import { checkSettings, requestOf, type Settings } from './settings.ts';
+import { inFullForm, requestOf, type Settings } from './settings.ts';
 
 /** As far as a plan has come. A retry continues from here. */
 export interface Attempt {
@@ -72,7 +72,7 @@ export function usePlanner(onRun: (run: Run) => void): Planning {
     setFailure(undefined);
     try {
       show('Reading the files');
-      if (attempt.settings) checkSettings(attempt.settings);
+      attempt.settings &&= inFullForm(attempt.settings);
       attempt.cluster ??= await readInput({ ...attempt.input, unpin: attempt.settings?.unpin }, signal);
       const { input, cluster, settings = cluster.options } = attempt;
       const request = requestOf(cluster, settings);

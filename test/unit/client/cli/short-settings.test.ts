@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { optionsOf } from '../../../../client/terminal/request-arguments.ts';
-import { readSettingsFile } from '../../../../src/planning/settings/combine.ts';
 import { SettingsFile } from '../../../../src/planning/settings/definition.ts';
 import { OPTION_FLAGS, type OptionFlag, settingName } from '../../../../src/planning/settings/flags.ts';
+import { readSettingsFile } from '../../../../src/planning/settings/read.ts';
 import { withShortForms } from '../../../../src/planning/settings/short-forms.ts';
 import { deployment, list, node } from '../../kubernetes/objects.ts';
 import { big, harness, NO_RESERVE, small, web } from './harness.ts';

@@ -20,7 +20,7 @@ class FirstCalls {
 
   static Report report(ApiClient client, ReportRequest request) throws Exception {
     String n = null;
-    return new ReportsApi(client).createReport(request, n, n, n, n, n, n, n, n, n, n, n, n);
+    return new ReportsApi(client).createReport(request, n);
   }
 
   /** The guide's loop for a report that answers 202. */
@@ -64,7 +64,7 @@ class FirstCalls {
     expect("7300", awaitReport(new ReportsApi(client), job.getId()).getMonthlySaving());
 
     var deployments = new DeploymentsApi(client);
-    deployments.putSnapshot("shop", snapshot, n, n, n, n, n, n, n, n, n, n, n, n, n);
+    deployments.putSnapshot("shop", snapshot, n, n);
     deployments.putOptions("shop", options);
     var planned = deployments.planDeployment("shop", n, "wait=50", new OptionChanges());
     expect("2", planned.getBest().getCost().getAfter());

@@ -1,0 +1,157 @@
+/**
+ * The one entry from inputs and settings to a request. It owns their precedence and defaults. The command, the API,
+ * the library, the page and the agent only fetch the inputs and word the errors.
+ */
+
+import type { JsonRecord } from '../input/record.ts';
+import type { ObjectSet } from '../kubernetes/input/object-set.ts';
+import type { ClusterSnapshot, Given } from '../kubernetes/to-snapshot.ts';
+import { DUMP_COMMAND, missingPodsText } from '../kubernetes/warnings.ts';
+import { inDocumentOrder } from '../model/input/document-order.ts';
+import { optionsErrors } from '../model/input/options-errors.ts';
+import type { InputErrors } from '../model/input-error.ts';
+import { nodeSelectorsOf } from '../model/options/node-choice.ts';
+import type { Options } from '../model/options.ts';
+import { type PlanRequest, readUnpriced } from '../model/read-request.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { ErrorList } from '../model/values/error-list.ts';
+import type { PriceBook } from '../prices/format.ts';
+import { observeCluster, prepareCluster, type Settings } from './prepare.ts';
+import { withPrices } from './reprice.ts';
+import { type Permissions, withPermissions } from './solve-request.ts';
+
+/** How a cluster's objects are read. A run's journal stores these beside the prices. */
+export type ConversionSettings = Pick<
+  Given,
+  'estimatePrices' | 'unpin' | 'ignoresFaults' | 'emptyDirs' | 'crossRegions' | 'plannedPlaces'
+> & {
+  /** Whether checks and runs read the metrics API again, because the plan was made with usage. */
+  readsUsage?: boolean | undefined;
+};
+
+export interface RequestSettings
+  extends ConversionSettings,
+    Omit<Permissions, 'unpin'>,
+    Pick<Settings, 'offer' | 'calls'> {
+  /** They are valid in form, or refused together with the request. */
+  options?: Options | undefined;
+}
+
+/** Objects that were read from files. */
+type Dump = Pick<ObjectSet, 'list' | 'partial' | 'notices' | 'missingPods'>;
+/** Objects that were listed from an API server. Only a person's request refuses likely mistakes. */
+type Live = { live: { items: readonly unknown[] }; refusesMistakes?: boolean | undefined };
+
+export interface Sources extends Pick<Settings, 'manifests' | 'notices' | 'deferOffers'> {
+  /** A snapshot is valid. */
+  cluster: Dump | Live | { snapshot: Snapshot };
+  prices?: PriceBook | undefined;
+  /** The instance types on offer. */
+  catalog?: PriceBook | undefined;
+  /** Adds what the caller knows beside the cluster, such as its network, before the permissions apply. */
+  amend?: ((snapshot: Snapshot) => Snapshot) | undefined;
+}
+
+/**
+ * Errors point into `{ objects }` or `{ snapshot, options }`.
+ * @returns a request whose options are yet to be validated against its snapshot
+ * @throws ReadError if prices, a catalog, a manifest or a usage sample cannot be used
+ */
+export function toRequest(sources: Sources, settings: RequestSettings): PlanRequest | InputErrors {
+  const cluster = toCluster(sources, settings);
+  if ('errors' in cluster) return cluster;
+  const { snapshot, options } = cluster;
+  return withPermissions(
+    { snapshot: sources.amend?.(snapshot) ?? snapshot, options },
+    permissionsOf(sources, settings),
+  );
+}
+
+/** A catalog and manifests imply the permission to add nodes. */
+export function permissionsOf(
+  { catalog: offered, manifests }: Pick<Sources, 'catalog' | 'manifests'>,
+  { catalog, spot, arm, rightSize, crossRegions, unpin, restarts, allowRecreate }: RequestSettings,
+): Permissions {
+  const opens = offered ? true : (catalog ?? (manifests && true));
+  return { catalog: opens, spot, arm, rightSize, crossRegions, unpin, restarts, allowRecreate };
+}
+
+/** The first half of `toRequest`, for callers that ask a live cluster for more before the permissions apply. */
+export function toCluster(
+  sources: Sources,
+  settings: RequestSettings,
+): (ClusterSnapshot & PlanRequest) | InputErrors {
+  const { cluster, catalog, manifests, notices = [] } = sources;
+  const options = { ...settings.options, ...(manifests && { makeRoom: true }) };
+  const inOptions = optionsErrors(settings.options ?? {}, ['options']);
+  if (inOptions.total > 0) return inDocumentOrder(settings, '', [inOptions]);
+  if ('snapshot' in cluster) return fromSnapshot({ snapshot: cluster.snapshot, options }, sources);
+  const permissions = permissionsOf(sources, settings);
+  const opensNodes = Boolean(permissions.catalog || settings.spot || settings.arm || options.openable);
+  const conversion: Settings = {
+    ...settings,
+    ...priceBookOf(sources),
+    estimatePrices: settings.estimatePrices ?? true,
+    catalog,
+    manifests,
+    opensNodes,
+    deferOffers: opensNodes ? undefined : sources.deferOffers,
+    pools: nodeSelectorsOf(options),
+    holdLocations: options.holdLocations,
+    ...('live' in cluster
+      ? { notices, isLive: true, refusesMistakes: cluster.refusesMistakes }
+      : { notices: [...cluster.notices, ...notices], partial: [...cluster.partial], refusesMistakes: true }),
+  };
+  const objects = 'live' in cluster ? cluster.live : cluster.list;
+  const errors = new ErrorList();
+  const lack = 'live' in cluster ? undefined : lackOf(cluster);
+  if (lack) errors.add(['objects'], 'required', () => lack);
+  const converted = lack ? undefined : prepareCluster(objects, conversion, errors);
+  return converted && errors.total === 0
+    ? { ...converted, options }
+    : inDocumentOrder({ objects, ...conversion }, '', [errors]);
+}
+
+/**
+ * As `toCluster`, for a check or a run. These need no offers or defaults, and read a cluster every few seconds.
+ * @param addOns NodePools, VPAs and other objects of kinds that are not among the objects
+ */
+export function toObservedCluster(
+  objects: { items: readonly unknown[] },
+  addOns: readonly JsonRecord[],
+  settings: Given & ConversionSettings,
+): ClusterSnapshot | InputErrors {
+  const errors = new ErrorList();
+  const cluster = observeCluster(objects, addOns, settings, errors);
+  return errors.total === 0 ? cluster : inDocumentOrder({ objects }, '', [errors]);
+}
+
+/** A catalog also prices the running nodes, unless something else does. */
+function priceBookOf({ prices: book = {}, catalog }: Sources): PriceBook {
+  const pricesNodes = book.prices ?? book.nodePrices ?? book.nodeTotalHourlyCost;
+  return { ...(!pricesNodes && catalog), ...book };
+}
+
+const NEEDED = { Node: 'Nodes', Pod: 'Pods, so every node would look empty' };
+
+function lackOf({ list, missingPods }: Dump): string | undefined {
+  const [, what] =
+    Object.entries(NEEDED).find(([needed]) => !list.items.some(({ kind }) => kind === needed)) ?? [];
+  if (what) return `the dump has no ${what}. Export the whole cluster: ${DUMP_COMMAND}`;
+  return missingPods && missingPodsText(missingPods);
+}
+
+function fromSnapshot(
+  stated: PlanRequest,
+  { prices }: Sources,
+): (ClusterSnapshot & PlanRequest) | InputErrors {
+  const request = prices ? withPrices(stated, prices) : stated;
+  const checked = prices && readUnpriced({ snapshot: request.snapshot });
+  return checked && 'errors' in checked ? checked : { ...request, warnings: [], immovable: [], pending: [] };
+}
+
+/** The first of these settings that cannot act on a snapshot. A converted one knows which workloads only an emptyDir pins. */
+export function settingForDump({ unpin = [], emptyDirs, offer }: RequestSettings): string | undefined {
+  const given = { unpin: unpin.some((pin) => pin !== 'empty-dir'), emptyDirs, offer };
+  return Object.entries(given).find(([, value]) => value)?.[0];
+}
