@@ -84,6 +84,7 @@ const INPUT: Meanings = {
 
 const SETTINGS: Meanings = {
   'empty-dir-policy': 'Under `emptyDirs: stay`, pods with an emptyDir on disk do not move.',
+  facts: 'Only in snapshots: it has `facts`, and is refused if a client drops them.',
   'faults-ignored': 'Under `--unpin node-broken`, pods may move to nodes that look broken.',
   'idle-option': 'A setting cannot act on this input.',
   'left-out': 'Saved settings [do not suit the goal](settings.md#settings-and-goals), and are ignored.',

@@ -4,6 +4,7 @@ import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { Move, Plan, PlanClaim } from '../../src/model/plan.ts';
 import { byName } from '../../src/model/snapshot/placement.ts';
 import type { LabelSelector } from '../../src/model/snapshot/pod-scheduling.ts';
+import { snapshotWarnings } from '../../src/model/warnings/snapshot-warnings.ts';
 import type { Planner, RequestBody } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
 import { InvalidRequest } from '../terminal/input-errors.ts';
@@ -71,9 +72,13 @@ function withOwners({ snapshot, options }: RequestBody): RequestBody['options'] 
   return snapshot.defaults ? withWholeOwners(snapshot, options) : options;
 }
 
-/** The planner never sees the cluster's ID, which `apply` checks. */
-function identified(plan: Plan, { snapshot: { clusterId } }: Pick<RequestBody, 'snapshot'>): Plan {
-  return { ...plan, ...(clusterId && { clusterId }) };
+/** The planner never sees the cluster's ID, which `apply` checks, or the snapshot's warnings, which name objects. */
+function identified(
+  plan: Plan,
+  { snapshot: { clusterId, warnings = [] } }: Pick<RequestBody, 'snapshot'>,
+): Plan {
+  const hidden = snapshotWarnings({ warnings }).map((each) => ({ ...each, code: 'conversion' as const }));
+  return { ...plan, warnings: [...hidden, ...plan.warnings], ...(clusterId && { clusterId }) };
 }
 
 function optionsOf<Options extends object>(options: Options, rename: Rename): Options {

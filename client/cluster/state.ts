@@ -3,7 +3,6 @@ import { readNodes } from '../../src/kubernetes/groups/templates.ts';
 import type { ClusterSnapshot, Given } from '../../src/kubernetes/to-snapshot.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { PlanClaim } from '../../src/model/plan.ts';
-import { notesIn } from '../../src/model/snapshot/notes.ts';
 import { plannedPlaces } from '../../src/model/warnings/future-places.ts';
 import { withGroupLabels } from '../../src/planning/prepare.ts';
 import { type ConversionSettings, toObservedCluster } from '../../src/planning/request.ts';
@@ -51,12 +50,12 @@ export function withPoolLabels(cluster: ClusterState, pools: Options['pools'] = 
 export function assumedBy({
   assumptions = {},
   rules,
-  warnings,
+  facts = {},
   slots = [],
 }: Partial<PlanClaim>): ConversionSettings {
-  const places = plannedPlaces({ warnings, slots });
+  const places = plannedPlaces({ facts, slots });
   const { estimatedPrices } = assumptions;
-  const { ignoresResizes, ignoresFaults, readsUsage } = notesIn({ warnings });
+  const { ignoresResizes, ignoresFaults, readsUsage } = facts;
   const unpin = ignoresResizes ? [...(assumptions.unpin ?? []), 'resized' as const] : assumptions.unpin;
   return {
     ...(estimatedPrices && { estimatePrices: true }),

@@ -1,5 +1,5 @@
-import { isNodeNote } from '../../src/model/snapshot/node-notes.ts';
 import { counted } from '../../src/model/values/counted.ts';
+import { snapshotWarnings } from '../../src/model/warnings/snapshot-warnings.ts';
 import { brokenNodesIn } from '../../src/planning/broken-nodes.ts';
 import { keepPseudonyms } from '../anonymous/pseudonyms.ts';
 import { anonymized } from '../anonymous/snapshot.ts';
@@ -36,7 +36,7 @@ ${flagHelp(FLAGS)}`,
     if (values.anonymize && values.output !== 'json' && values.output !== 'yaml')
       throw new UsageError('--anonymize needs --output json or yaml');
     const cluster = await seenForPlanning({ ...withConfiguredPrices(values), files: positionals }, terminal);
-    sayWarnings({ warnings: cluster.snapshot.warnings?.filter((each) => !isNodeNote(each)) ?? [] }, terminal);
+    sayWarnings({ warnings: snapshotWarnings(cluster.snapshot) }, terminal);
     const snapshot = values.anonymize
       ? keepPseudonyms((pseudonyms) => anonymized(cluster.snapshot, pseudonyms))
       : cluster.snapshot;

@@ -1,4 +1,3 @@
-import { withoutCauses } from '../model/canonical/causes.ts';
 import { canonicalSnapshot, snapshotDigest } from '../model/canonical.ts';
 import { checkPlan } from '../model/check/index.ts';
 import { formatMoney, money } from '../model/decimal.ts';
@@ -11,7 +10,7 @@ import { ruleDifferences } from './rules.ts';
 
 /** Compares two snapshots in normal form, so that spelling makes no difference. */
 export async function compareSnapshots(first: Snapshot, second: Snapshot): Promise<SnapshotComparison> {
-  const [a, b] = [first, second].map((each) => canonicalSnapshot(withoutCauses(each)));
+  const [a, b] = [first, second].map(({ warnings: _, ...each }) => canonicalSnapshot(each));
   const [one, other] = [await sideOf(a), await sideOf(b)];
   const price = money(other.side.pricePerHour) - money(one.side.pricePerHour);
   const counts = Object.fromEntries(

@@ -13,7 +13,7 @@ import type { Progress } from './progress.ts';
  */
 export function createJob(
   store: TenantStore,
-  { stated, ...request }: JobRequest,
+  { stated, stored: _, ...request }: JobRequest,
   job: Omit<NewJob, 'input' | 'progress'>,
 ): [Statement, ...Statement[]] {
   const progress: Progress = { state: 'queued', work: 0 };
@@ -29,6 +29,8 @@ export function createJob(
 export interface JobRequest extends PlanRequest {
   /** The options before the snapshot's defaults were added. */
   readonly stated?: Options;
+  /** The deployment's snapshot as it is stored. Reading a request may add warnings and prices, or lift borders. */
+  readonly stored?: PlanRequest['snapshot'];
 }
 
 /**

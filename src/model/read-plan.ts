@@ -10,7 +10,7 @@ type Path = readonly PropertyKey[];
 
 /** A later release must put each new rule into one of these parts, so that this one refuses the plan. */
 const BINDING =
-  /^\/(options|rules|assumptions|traffic|reserve|room|opened|returnable|unmet|violations|status|slots\/\d+\/moves)(\/|$)/;
+  /^\/(options|rules|assumptions|facts|traffic|reserve|room|opened|returnable|unmet|violations|status|slots\/\d+\/moves)(\/|$)/;
 
 /** Whether Restow wrote the document. Any other may state only moves. */
 export function isSavedPlan(document: unknown): boolean {

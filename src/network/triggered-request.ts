@@ -1,4 +1,5 @@
 /** The request for the plan that missed targets trigger. */
+
 import { callsBelow } from '../model/network/call-delay.ts';
 import { latencyTable } from '../model/network/latency-table.ts';
 import { goalOf } from '../model/options/goals.ts';
@@ -6,7 +7,7 @@ import type { Options } from '../model/options.ts';
 import type { PlanRequest } from '../model/read-request.ts';
 import { type AgentLimits, limitsAmong, withinLimits } from '../model/request/agent-limits.ts';
 import { defaultLimit } from '../model/snapshot/keep-latency.ts';
-import { withNote } from '../model/snapshot/request-notes.ts';
+import { withFacts } from '../model/snapshot/with-facts.ts';
 import { refKey, type Snapshot } from '../model/snapshot.ts';
 import { BY_TRAFFIC, hasTraffic } from '../model/warnings/stress.ts';
 import { callDelays, floorOf } from './target-delays.ts';
@@ -26,8 +27,6 @@ export interface DueTarget {
  * is worth less while some of the target's workloads are about to become free.
  */
 const LEAST_SHARE = { usual: 0.1, inCooldown: 0.9 };
-/** A message names so many workloads. */
-const NAMED = 3;
 
 /**
  * The options of an observer's other plans that a triggered plan shares. `keepLatency` is not among them, because no
@@ -72,20 +71,16 @@ export function aimedSnapshot(
   const limited = withKeptCalls(request, own, others);
   const isNamed = missed.every(({ name }) => workloadOfTarget(snapshot, name));
   if (!isNamed || !BY_TRAFFIC.has(options.strategy ?? 'auto')) return limited;
-  const list = (names: string[]): string =>
-    names.slice(0, NAMED).join(', ') + (names.length > NAMED ? ` and ${names.length - NAMED} more` : '');
   // Without latency, a policy takes all locations to be equally far apart, and no floor applies.
   const floor = snapshot.latency?.pairs.length ? floorOf(request) : 0;
-  const purpose = `This plan answers a missed response-time target, so it shortens only the calls below ${list(own)}.`;
-  const aimed = withNote(
-    limited,
-    'missed-targets',
-    `${floor} ${leastGain(snapshot, missed, recentlyMoved)}`,
-    purpose,
-    own,
-  );
-  const kept = `This plan keeps the calls below the other targets as fast: ${list(others)}.`;
-  return others.length > 0 ? withNote(aimed, 'other-targets', others[0], kept, others) : aimed;
+  return withFacts(limited, {
+    targets: {
+      missed: own,
+      ...(others.length > 0 && { others }),
+      floorMicroseconds: floor,
+      leastGainMicroseconds: leastGain(snapshot, missed, recentlyMoved),
+    },
+  });
 }
 
 /** The callers and callees of the calls below these targets. */

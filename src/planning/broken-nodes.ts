@@ -1,19 +1,11 @@
 /** The nodes that the conversion has closed because they look broken, and the setting that opens them. */
 
-import { notesIn } from '../model/snapshot/notes.ts';
 import { byName } from '../model/snapshot/placement.ts';
-import { withNote } from '../model/snapshot/request-notes.ts';
+import { withFacts } from '../model/snapshot/with-facts.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { joined, type Remedy } from '../reasons/remedies.ts';
 
 export const IGNORE_FAULTS: Remedy = joined([{ unpin: ['node-broken'] }]);
-
-/** Tells the checks and runs of a plan that was made with the override to read the cluster the same way. */
-export function withFaultNote(snapshot: Snapshot, unpin: readonly string[] = []): Snapshot {
-  return unpin.includes('node-broken')
-    ? withNote(snapshot, 'faults-ignored', 'node-broken', 'Pods may move to nodes that look broken.')
-    : snapshot;
-}
 
 /** Opens the nodes that are unschedulable only because they look broken. */
 export function withBrokenNodesOpen(snapshot: Snapshot): Snapshot {
@@ -21,11 +13,11 @@ export function withBrokenNodesOpen(snapshot: Snapshot): Snapshot {
   const nodes = snapshot.nodes.map((node) =>
     broken.has(node.name) ? { ...node, unschedulable: false } : node,
   );
-  return withFaultNote({ ...snapshot, nodes }, ['node-broken']);
+  return withFacts({ ...snapshot, nodes }, { ignoresFaults: true });
 }
 
 /** The nodes that the scheduler avoids too. It still fills a node that only looks broken. */
-export function cordonedNodes(snapshot: Pick<Snapshot, 'nodes' | 'warnings'>): Set<string> {
+export function cordonedNodes(snapshot: Pick<Snapshot, 'nodes' | 'facts'>): Set<string> {
   const broken = brokenNodesIn(snapshot);
   return new Set(
     snapshot.nodes.flatMap(({ name, unschedulable }) => (unschedulable && !broken.has(name) ? name : [])),
@@ -33,9 +25,8 @@ export function cordonedNodes(snapshot: Pick<Snapshot, 'nodes' | 'warnings'>): S
 }
 
 /** Each node's name with its signs, such as `n1 (KernelDeadlock=True)`, by name. */
-export function brokenNodesIn(snapshot: Pick<Snapshot, 'warnings'>): Map<string, string> {
-  const signs = notesIn(snapshot)
-    .onNodes('broken-nodes')
+export function brokenNodesIn(snapshot: Pick<Snapshot, 'facts'>): Map<string, string> {
+  const signs = (snapshot.facts?.broken ?? [])
     .flatMap(({ subject: sign, nodes }) => nodes.map((node) => ({ node, sign })))
     .sort((a, b) => byName(a.node, b.node));
   return new Map(

@@ -9,11 +9,11 @@ import { goalOf } from '../model/options/goals.ts';
 import { FAULTS } from '../model/options/objective.ts';
 import type { Move, Plan } from '../model/plan.ts';
 import { ownerOfPart } from '../model/replicas/owners.ts';
+import type { MissedTargets } from '../model/snapshot/facts.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import { policyCost } from '../reasons/policy-cost.ts';
 import { brokenSoFar, type RunState } from '../rules/rest-of-run.ts';
 import { type Slots, withCurrentSlots, withoutPods } from '../rules/slot-check.ts';
-import { WHAT_IF } from './what-if.ts';
 
 /** Lower is better, and earlier entries count first. */
 type Measure = readonly number[];
@@ -24,7 +24,7 @@ export type RunGoal =
   | {
       readonly kind: 'network';
       readonly strategy: Plan['options']['strategy'];
-      readonly notes: Snapshot['warnings'];
+      readonly targets?: MissedTargets | undefined;
     }
   | {
       readonly kind: 'room';
@@ -33,22 +33,15 @@ export type RunGoal =
       readonly nodes: readonly string[];
     };
 
-export function runGoalOf({ options, objective, warnings, room, rules, traffic }: Plan): RunGoal | undefined {
+export function runGoalOf({ options, objective, facts, room, rules, traffic }: Plan): RunGoal | undefined {
   const goal = goalOf(options);
   if (goal === 'rebalance')
     return { kind: goal, promised: FAULTS.map((fault) => objective.faults?.[fault].after ?? 0) };
   // A plan of an earlier release may lack its calls.
-  if (goal === 'network' && (rules?.network?.calls ?? (rules && traffic?.calls))) {
-    const notes = warnings.flatMap(({ cause, subject, workloads, message }) =>
-      cause === 'missed-targets' || cause === 'other-targets'
-        ? { code: cause, subject, workloads, message }
-        : [],
-    );
-    return { kind: goal, strategy: options.strategy, notes };
-  }
+  if (goal === 'network' && (rules?.network?.calls ?? (rules && traffic?.calls)))
+    return { kind: goal, strategy: options.strategy, targets: facts?.targets };
   // The pods of added manifests are not in the cluster yet.
-  if (goal !== 'makeRoom' || !room || warnings.some(({ cause }) => cause?.startsWith(WHAT_IF)))
-    return undefined;
+  if (goal !== 'makeRoom' || !room || facts?.whatIf) return undefined;
   const [pending, rollouts] = [false, true].map((wanted) => [
     ...new Set(
       room.places
@@ -129,7 +122,7 @@ function measured(goal: RunGoal, snapshot: Snapshot, slots: Slots): Measure[] {
   const plan = { slots: slots.map(({ moves }) => ({ moves: [...moves] })) };
   if (goal.kind === 'network')
     return [snapshot, applyPlan(snapshot, plan)].map((each) => [
-      policyCost({ ...each, warnings: goal.notes }, goal.strategy),
+      policyCost({ ...each, facts: { targets: goal.targets } }, goal.strategy),
     ]);
   if (goal.kind === 'room') return podsWithoutRoom(goal, snapshot, plan);
   const indexed = indexSnapshot(snapshot);

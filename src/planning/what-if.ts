@@ -10,6 +10,7 @@ import { judged, refusing } from '../model/problem/repair.ts';
 import { formatUnits, unitsOf } from '../model/quantity.ts';
 import { ownerOfPart } from '../model/replicas/owners.ts';
 import type { HoldFacts, WhatIfFacts } from '../model/snapshot/cluster-facts.ts';
+import { withFacts } from '../model/snapshot/with-facts.ts';
 import { type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { counted } from '../model/values/counted.ts';
 import { boundedWarnings } from './bounded-warnings.ts';
@@ -141,7 +142,7 @@ export class WhatIf {
       warnings: boundedWarnings([...own, ...warnings]),
       alternatives: { ...alternatives, whatIf, ...this.#holding(cluster.snapshot, stalls) },
     };
-    return { ...cluster, snapshot };
+    return { ...cluster, snapshot: withFacts(snapshot, { whatIf: true }) };
   }
 
   /** With `holdLocations`: adds the templates of the Deployments whose pods are all new. */

@@ -7,7 +7,6 @@ import { goalOf } from '../../../src/model/options/goals.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
 import { mayCrossBorders } from '../../../src/model/request/open-borders.ts';
-import { notesIn } from '../../../src/model/snapshot/notes.ts';
 import { occupiedNodes } from '../../../src/model/snapshot/placement.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
 import { countOfShare } from '../../../src/model/values/share.ts';
@@ -172,7 +171,7 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
   const approval: Approval = {
     ...implied,
     ...scope,
-    ...(notesIn(plan).lacksRules && { isStrict: true, lacksRules: true }),
+    ...(plan.facts?.lacksRules && { isStrict: true, lacksRules: true }),
     fallbacks: fallbackTypes(plan, open, snapshot),
     limits: { budgets, exclude, pools, keep },
     ...(budgets?.nodesPerSlot === undefined && {

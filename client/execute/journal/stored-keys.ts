@@ -1,4 +1,6 @@
 /** The keys under which the journals of all releases store a run's policy, and a group's method and moves. */
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { factsIn } from '../../../src/model/upgrade/facts.ts';
 import type { Group } from '../groups/group.ts';
 import type { RunSpec, UnderWay } from './records.ts';
 
@@ -25,9 +27,18 @@ function withGroupKeys(batch: UnderWay, keys: Keys): UnderWay {
   return { ...batch, groups: rename(batch.groups), ...(batch.earlier && { earlier: rename(batch.earlier) }) };
 }
 
+/** Up to version 0.16, a run's missed targets were stored as warnings. */
+function withTargets(runSpec: RunSpec): RunSpec {
+  const { approval } = runSpec;
+  if (approval?.goal?.kind !== 'network' || !('notes' in approval.goal)) return runSpec;
+  const { notes, ...goal } = approval.goal;
+  const { targets } = factsIn(notes as NonNullable<Snapshot['warnings']>);
+  return { ...runSpec, approval: { ...approval, goal: { ...goal, targets } } };
+}
+
 export const toStoredRunSpec = (runSpec: RunSpec): object => renamed(runSpec, RUN_SPEC_KEYS);
 export const fromStoredRunSpec = (stored: object): RunSpec =>
-  renamed(stored as RunSpec, reversed(RUN_SPEC_KEYS));
+  withTargets(renamed(stored as RunSpec, reversed(RUN_SPEC_KEYS)));
 export const toStoredBatch = (batch: UnderWay): object => withGroupKeys(batch, GROUP_KEYS);
 export const fromStoredBatch = (stored: object): UnderWay =>
   withGroupKeys(stored as UnderWay, reversed(GROUP_KEYS));

@@ -90,7 +90,8 @@ async function tryObserve(
   );
   const asked = {
     ...request,
-    snapshot: withCompliance(aimed, [...(aimed.compliance ?? []), ...compliance]),
+    snapshot:
+      compliance.length > 0 ? withCompliance(aimed, [...(aimed.compliance ?? []), ...compliance]) : aimed,
   };
   const made = { plan, job, createdAt, solverVersion: service.solverVersion };
   const warningsOf = targetWarnings(request);
@@ -105,11 +106,6 @@ async function tryObserve(
     missed: JSON.stringify(explained.filter(({ kept }) => kept === 'missed')),
     plan,
   };
-  const statements = [
-    ...planDeployment(store, known, asked, made, {
-      sharesSnapshot: compliance.length === 0 && aimed === request.snapshot,
-    }),
-    addDecision(store, decision),
-  ];
+  const statements = [...planDeployment(store, known, asked, made), addDecision(store, decision)];
   return (await remember(after, statements)) && { targets: explained, outcome: 'asked', plan };
 }

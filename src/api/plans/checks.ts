@@ -1,11 +1,11 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { withEchoedOptions } from '../../comparisons/read-request.ts';
-import { snapshotDigest } from '../../model/canonical.ts';
 import { MAX_VIOLATIONS } from '../../model/check/answer.ts';
 import { Options } from '../../model/options.ts';
 import { Level, NodePrice, Plan, PlanClaim, Slot } from '../../model/plan.ts';
 import { readCheck } from '../../model/read-request.ts';
 import { Snapshot } from '../../model/snapshot.ts';
+import { expectedDigest } from '../../model/upgrade/digest.ts';
 import { Violation } from '../../model/violation.ts';
 import { withOptionsInFull } from '../../planning/settings/read.ts';
 import { checkWithWarnings } from '../../reasons/check-warnings.ts';
@@ -91,7 +91,12 @@ export function checks(app: OpenAPIHono<AppEnv>, { maxBodyBytes }: Pick<Service,
       const body = await readBody(context.req.raw, maxBodyBytes);
       const { document } = readInput(body, withOptionsInFull);
       const { snapshot, options, plan } = validate(withEchoedOptions(document, 'plan'), readCheck);
-      const answer = checkWithWarnings(snapshot, options, plan, await snapshotDigest(snapshot, options));
+      const answer = checkWithWarnings(
+        snapshot,
+        options,
+        plan,
+        await expectedDigest(snapshot, options, plan),
+      );
       return context.json<z.infer<typeof Check>>(answer);
     },
   );

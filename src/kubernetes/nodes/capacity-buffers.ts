@@ -1,4 +1,5 @@
 /** Room that an autoscaler keeps free for a CapacityBuffer. If a plan took it, the autoscaler would start a node. */
+
 import type { Pod } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { mismatchOf } from '../../model/scheduling/node-selection.ts';
@@ -9,6 +10,7 @@ import { NO_AMOUNTS, ONE } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
 import { type ClusterPod, readPod } from '../pods/pod.ts';
 import { Warnings } from '../warnings.ts';
+import type { FuturePlaces } from './future-places.ts';
 import type { ClusterNode } from './node.ts';
 import type { Overhead } from './overhead.ts';
 
@@ -43,15 +45,16 @@ export function plannedRank({ planned, occupied }: Sources, subject: string): (n
   };
 }
 
-/**
- * Adds each buffer's pods to the overhead of few nodes: first those in use, and of those the roomiest.
- * @returns the names of these nodes, which must stay
- */
-export function holdBuffers(sources: Sources, overhead: Overhead, warnings: Warnings): Set<string> {
+/** Adds each buffer's pods to the overhead of few nodes: first those in use, and of those the roomiest. */
+export function holdBuffers(
+  sources: Sources,
+  overhead: Overhead,
+  warnings: Warnings,
+  future: FuturePlaces,
+): void {
   const { addOns, nodes, occupied } = sources;
-  const holders = new Set<string>();
   const buffers = addOns.all('CapacityBuffer').filter(isActive);
-  if (buffers.length === 0) return holders;
+  if (buffers.length === 0) return;
   const hosted = Map.groupBy([...sources.pods], ({ nodeName }) => nodeName);
   for (const buffer of buffers) {
     const { namespace = 'default', name } = recordAt(buffer, 'metadata');
@@ -76,12 +79,10 @@ export function holdBuffers(sources: Sources, overhead: Overhead, warnings: Warn
       left -= taken.length;
       hosted.set(node, [...(hosted.get(node) ?? []), ...taken]);
       for (const each of taken) overhead.add(node, each, NO_AMOUNTS);
-      holders.add(node);
-      warnings.add('capacity-buffer', title, node);
+      future.hold('capacity-buffer', title, node);
     }
-    if (left > 0) warnings.add('no-future-room', title);
+    if (left > 0) future.lack(title);
   }
-  return holders;
 }
 
 function isActive(buffer: JsonRecord): boolean {

@@ -1,10 +1,11 @@
 /** Keeps one node of each set whose last node nothing would bring back: a tainted pool, and a load balancer's region. */
+
 import { type JsonRecord, recordAt } from '../../input/record.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { mismatchOf, requiredTerms } from '../../model/scheduling/node-selection.ts';
 import { retained } from '../../model/scheduling/retentions.ts';
-import { nodeNote } from '../../model/snapshot/node-notes.ts';
 import { byName } from '../../model/snapshot/placement.ts';
+import { withFacts } from '../../model/snapshot/with-facts.ts';
 import type { Node, Snapshot, Workload } from '../../model/snapshot.ts';
 import { groupOfNode } from '../groups/templates.ts';
 import { isUnassigned } from '../input/add-ons.ts';
@@ -57,7 +58,7 @@ export function withLastNodes(
     [...reasons].flatMap(([name, reason]) => (reason && !PASSING.includes(reason) ? name : [])),
   );
   const held = heldNodes(snapshot.workloads);
-  const notes = sets.flatMap(({ code, subject, members }) => {
+  const needs = sets.flatMap(({ code, subject, members }) => {
     const usable = members.filter(({ ready, unschedulable }) => ready && !unschedulable);
     if (usable.some(({ name }) => staying.has(name)) || confinesPods(usable, nodes, snapshot.workloads))
       return [];
@@ -72,15 +73,11 @@ export function withLastNodes(
       );
     if (!kept) return [];
     staying.add(kept.name);
-    return nodeNote(code, subject.slice(0, 320), [kept.name]);
+    return { kind: code, subject: subject.slice(0, 320), nodes: [kept.name] };
   });
-  if (notes.length === 0) return snapshot;
-  const kept = new Set(notes.flatMap(({ workloads: names = [] }) => names));
-  return {
-    ...snapshot,
-    nodes: snapshot.nodes.map((node) => (kept.has(node.name) ? retained(node, 'system-pool') : node)),
-    warnings: [...(snapshot.warnings ?? []), ...notes],
-  };
+  const kept = new Set(needs.flatMap((need) => need.nodes));
+  const marked = snapshot.nodes.map((node) => (kept.has(node.name) ? retained(node, 'system-pool') : node));
+  return withFacts({ ...snapshot, nodes: marked }, { needs: [...(snapshot.facts?.needs ?? []), ...needs] });
 }
 
 /** A taint reserves a pool for pods that may come later, such as CI jobs. Spot nodes may go at any time anyway. */

@@ -1,13 +1,12 @@
 /** Chooses the nodes that stay because traffic enters or leaves the cluster only through them. */
+
 import type { Node } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt } from '../../input/record.ts';
-import { LIMITS } from '../../model/limits.ts';
 import { firstAndMore } from '../../model/plan/plan-causes.ts';
 import { mismatchOf, untolerated } from '../../model/scheduling/node-selection.ts';
-import { EGRESS_SUBJECT, nodeNote, SERVICE_SUBJECT } from '../../model/snapshot/node-notes.ts';
-import { type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import type { Balancer, Facts } from '../../model/snapshot/facts.ts';
+import { workloadKey } from '../../model/snapshot.ts';
 import { memoized } from '../../model/values/memoized.ts';
-import { OPEN_ENTRY } from '../../model/warnings/cut-off-services.ts';
 import { TEMPORARY_PINS } from '../pins/reasons.ts';
 import type { PlacedWorkload } from '../workloads/workloads.ts';
 import { type DaemonNodes, isReleased, twoOf } from './daemon-nodes.ts';
@@ -18,10 +17,6 @@ import { retentionOf } from './retention.ts';
 /** OpenShift holds egress addresses only on nodes with this label. */
 const EGRESS = 'k8s.ovn.org/egress-assignable';
 
-/** Leaves room for a snapshot's other warnings. */
-const MAX_NOTES = LIMITS.warnings / 4;
-/** A snapshot keeps this many notes of each kind. Without all of them, no node is known to be spare. */
-const MAX_SURE_NOTES = 5;
 const MAX_TITLE = 200;
 
 interface Surroundings {
@@ -45,7 +40,7 @@ export function stayingNodes(
   return new Set([
     ...retained.map(({ name }) => name),
     ...localData,
-    ...daemons.flatMap(({ code, nodes: kept }) => (code === 'daemon-nodes' ? [] : kept)),
+    ...daemons.flatMap(({ code, nodes: kept }) => (code === 'sole' ? [] : kept)),
   ]);
 }
 
@@ -65,7 +60,7 @@ export function serviceNodes(entries: Entries, surroundings: Surroundings): Daem
   const ofServices = [...entries.ofService].map(([service, own]): DaemonNodes => {
     const hosts = (confined.get(service) ?? []).map(({ node }) => node);
     return {
-      code: 'ingress-nodes',
+      code: 'service',
       daemon: titleOf(service),
       label: labelOf(own),
       nodes: [...new Set(own.flatMap(keptOf)).difference(staying)],
@@ -74,8 +69,8 @@ export function serviceNodes(entries: Entries, surroundings: Surroundings): Daem
   });
   const egress = new Set(nodes.flatMap(({ name, labels }) => (labels.has(EGRESS) ? name : [])));
   const ofEgress: DaemonNodes = {
-    code: 'ingress-nodes',
-    daemon: EGRESS_SUBJECT,
+    code: 'egress',
+    daemon: 'EgressIP',
     label: EGRESS,
     nodes: egress.size > 0 ? lastOf(egress, surroundings).filter((name) => !staying.has(name)) : [],
   };
@@ -87,21 +82,13 @@ export function serviceNodes(entries: Entries, surroundings: Surroundings): Daem
  * @param kept all nodes that stay for a daemon or a Service
  * @param retainedOtherwise gives the reason for which each node would stay without the Services
  */
-export function entryNotes(
+export function balancerFacts(
   entries: Entries,
   workloads: readonly PlacedWorkload[],
   kept: readonly DaemonNodes[],
   retainedOtherwise: () => ReadonlyMap<string, string | undefined>,
-): NonNullable<Snapshot['warnings']> {
+): Facts {
   const uses = [...entries.ofService].flatMap(([service, own]) => own.map((entry) => ({ service, entry })));
-  const byEntry = Map.groupBy(uses, ({ entry }) => entry);
-  // A new node has no excluding label, but it may lack a required one.
-  const labels = new Map(
-    Array.from(byEntry.keys(), (entry, i) => [
-      entry,
-      `${i}${entry.requirements.every(({ operator }) => operator === 'NotIn') ? OPEN_ENTRY : ''}`,
-    ]),
-  );
   const served = Map.groupBy(
     workloads.flatMap(({ workload, pods }) =>
       (pods.length > 0 ? entries.localServicesOf(pods[0].pod) : []).map((service) => ({
@@ -112,35 +99,36 @@ export function entryNotes(
     ({ service }) => service,
   );
   const { chosen = [], needed = [] } = Object.groupBy(
-    kept.filter(({ code }) => code === 'ingress-nodes'),
-    ({ daemon, label }) =>
-      daemon.startsWith(SERVICE_SUBJECT) && label !== 'externalIPs' ? 'chosen' : 'needed',
+    kept.filter(({ code }) => ['service', 'egress', 'ingress'].includes(code)),
+    ({ code, label }) => (code === 'service' && label !== 'externalIPs' ? 'chosen' : 'needed'),
   );
   const nodesOf = (some: readonly DaemonNodes[]): Set<string> => new Set(some.flatMap(({ nodes }) => nodes));
   const reasons = chosen.length > 0 ? retainedOtherwise() : undefined;
-  const replaceable = [...nodesOf(chosen).difference(nodesOf(needed))].filter((name) => !reasons?.get(name));
-  return [
-    ...(replaceable.length > 0 && byEntry.size <= MAX_SURE_NOTES
-      ? [nodeNote('chosen-entry-nodes', 'A load balancer', replaceable)]
-      : []),
-    ...Array.from(byEntry, ([entry, some]) =>
-      nodeNote(
-        'entry-nodes',
-        firstAndMore(some.map(({ service }) => titleOf(service).slice(0, MAX_TITLE))),
-        [...entry.nodes],
-        labels.get(entry),
-      ),
-    ),
-    ...uses.flatMap(({ service, entry }) => {
-      const keys = served.get(service)?.map(({ key }) => key);
-      return keys ? nodeNote('local-service', titleOf(service), keys, labels.get(entry)) : [];
-    }),
-  ].slice(0, MAX_NOTES);
+  const replaceableNodes = [...nodesOf(chosen).difference(nodesOf(needed))].filter(
+    (name) => !reasons?.get(name),
+  );
+  const balancers = Array.from(
+    Map.groupBy(uses, ({ entry }) => entry),
+    ([entry, some]): Balancer => {
+      const localServices = some.flatMap(({ service }) => {
+        const keys = served.get(service)?.map(({ key }) => key);
+        return keys ? { subject: titleOf(service), workloads: keys } : [];
+      });
+      return {
+        subject: firstAndMore(some.map(({ service }) => titleOf(service).slice(0, MAX_TITLE))),
+        nodes: [...entry.nodes],
+        // A new node has no excluding label, but it may lack a required one.
+        takesNewNodes: entry.requirements.every(({ operator }) => operator === 'NotIn'),
+        ...(localServices.length > 0 && { localServices }),
+      };
+    },
+  );
+  return { balancers, replaceableNodes };
 }
 
 function titleOf(service: JsonRecord): string {
   const { namespace = 'default', name } = recordAt(service, 'metadata');
-  return `${SERVICE_SUBJECT}${namespace}/${name}`.slice(0, 320);
+  return `Service ${namespace}/${name}`.slice(0, 320);
 }
 
 /** The announcer or label that limits the Service, or the field that does. A selector comes last, and says most. */

@@ -9,13 +9,13 @@ const CAUSE = 'node-not-ready';
 
 /** Warns if the replicas on nodes that are not ready cannot start elsewhere after the plan. */
 export function failedNodeWarnings(
-  { warnings = [] }: Snapshot,
+  { defaults }: Snapshot,
   { deployment: indexed, options, plan, replay }: CheckContext,
 ): Warning[] {
   const { nodes, workloads } = indexed;
   const failed = [...nodes.keys()].filter((node) => !nodes[node].ready && nodes[node].hosted > 0);
   // A converted cluster has its own warning, and lists these replicas as pending.
-  if (failed.length === 0 || warnings.some(({ code }) => code === CAUSE)) return [];
+  if (failed.length === 0 || defaults) return [];
   const { spare, held = new Set<string>() } = emptyNodes(indexed, options, plan, replay);
   const after = new Scenarios(indexed, options, replay, spare.union(held), plan.reserve?.witnesses);
   const left = after.pendingAfterFailures(failed);

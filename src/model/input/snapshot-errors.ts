@@ -6,6 +6,7 @@ import { AMOUNT_RULES } from './amount-rules.ts';
 import { fractionalAllocatable, fractionalRequests, mixedCurrencies } from './amounts.ts';
 import { duplicateLinks, linksToSelf, unknownLinkEnds } from './bandwidth.ts';
 import { commitmentRules, duplicateTrafficPrices } from './bill.ts';
+import { droppedFacts } from './facts.ts';
 import {
   duplicateNodes,
   duplicateReplicas,
@@ -37,6 +38,7 @@ const checkWorkload = structureOf(Workload, AMOUNT_RULES);
 /** Each check walks its part of an unvalidated snapshot in document order. */
 const CHECKS: readonly ((snapshot: unknown, errors: ErrorList) => void)[] = [
   (snapshot, errors) => checkStructure(snapshot, [], errors),
+  droppedFacts,
   duplicateNodes,
   duplicateWorkloads,
   duplicateReplicas,

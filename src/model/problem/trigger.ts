@@ -1,6 +1,5 @@
 import { type CallRoute, callsBelow, roundTripFloor, routesOf } from '../network/call-delay.ts';
 import { zonesOfLocations } from '../network/routes.ts';
-import { notesIn } from '../snapshot/notes.ts';
 import { refKey, type Snapshot } from '../snapshot.ts';
 
 export interface TargetCall {
@@ -26,7 +25,7 @@ export function triggerOf(
   workloadIndex: ReadonlyMap<string, number>,
   locationNames: readonly string[],
 ): Trigger | undefined {
-  const { targets } = notesIn(snapshot);
+  const targets = snapshot.facts?.targets;
   if (!targets) return undefined;
   const [below, routeOf, zones] = [
     callsBelow(snapshot),
@@ -43,7 +42,7 @@ export function triggerOf(
     workloads.map((workload) => below(workload).flatMap((call) => indexed.get(call) ?? []));
   return {
     missed: callsOf(targets.missed),
-    others: callsOf(targets.others),
+    others: callsOf(targets.others ?? []),
     floor: roundTripFloor(snapshot, targets.floorMicroseconds),
     leastGain: targets.leastGainMicroseconds,
     zones: locationNames.map((name) => zones.get(name)),

@@ -1,4 +1,4 @@
-import { notesIn } from '../snapshot/notes.ts';
+import type { NodeNeed } from '../snapshot/facts.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 import { replacedEntryNodes } from './entry-nodes.ts';
 
@@ -7,7 +7,7 @@ type Listed = { readonly nodes?: readonly string[] | undefined } | undefined;
 
 /** Why a node may not be removed, even when it is empty. */
 export interface Retention {
-  readonly cause: Reason | (typeof OF_DAEMONS)[number][0] | 'marked' | 'keep' | 'exclude';
+  readonly cause: Reason | (typeof NEEDS)[number][1] | 'marked' | 'keep' | 'exclude';
   readonly why: string;
   /** The DaemonSet or autoscaler that needs the node. */
   readonly daemon?: string;
@@ -26,17 +26,18 @@ const RETAINED: Readonly<Record<Reason | 'marked', string>> = {
   marked: 'it is marked as not removable',
 };
 
-const OF_DAEMONS = [
-  ['ingress-nodes', 'system-pool', 'takes outside traffic on it'],
-  ['storage-nodes', 'local-data', 'may keep the data of volumes on it'],
-  ['autoscaler-node', 'system-pool', 'runs only on it, and cannot add a node for itself'],
-  ['tainted-pool', 'system-pool', 'has no autoscaler that would bring its last node back'],
-  ['region-worker', 'system-pool', 'may need a worker in its region'],
+/** The kinds of needs, each with its cause, the node's reason that it explains, and its words. */
+const NEEDS = [
+  [['service', 'egress', 'ingress'], 'ingress-nodes', 'system-pool', 'takes outside traffic on it'],
+  [['storage'], 'storage-nodes', 'local-data', 'may keep the data of volumes on it'],
+  [['autoscaler'], 'autoscaler-node', 'system-pool', 'runs only on it, and cannot add a node for itself'],
+  [['tainted-pool'], 'tainted-pool', 'system-pool', 'has no autoscaler that would bring its last node back'],
+  [['region-worker'], 'region-worker', 'system-pool', 'may need a worker in its region'],
 ] as const;
 
 /** The nodes that may not be removed, by name. Bills, reports and runs all ask this function. */
 export function retentions(
-  snapshot: Pick<Snapshot, 'nodes' | 'warnings'>,
+  snapshot: Pick<Snapshot, 'nodes' | 'facts'>,
   { keep, exclude }: { readonly keep?: Listed; readonly exclude?: Listed } = {},
 ): Map<string, Retention> {
   // A later cause is more exact, and replaces an earlier one.
@@ -47,11 +48,15 @@ export function retentions(
   const replaced = replacedEntryNodes(snapshot, keep?.nodes);
   for (const { name, removable, removableReason: cause = 'marked' } of snapshot.nodes)
     if (removable === false && !replaced.has(name)) found.set(name, { cause, why: RETAINED[cause] });
-  for (const [cause, reason, does] of OF_DAEMONS)
-    for (const { subject: daemon, nodes: names } of notesIn(snapshot).onNodes(cause))
+  for (const [kinds, cause, reason, does] of NEEDS)
+    for (const { subject: daemon, nodes: names } of needsOf(snapshot, ...kinds))
       for (const name of names.filter((each) => found.get(each)?.cause === reason))
         found.set(name, { cause, daemon, why: `${daemon} ${does}` });
   return found;
+}
+
+export function needsOf({ facts }: Pick<Snapshot, 'facts'>, ...kinds: NodeNeed['kind'][]): NodeNeed[] {
+  return facts?.needs?.filter(({ kind }) => kinds.includes(kind)) ?? [];
 }
 
 /** Keeps the node. An earlier reason stands, except a place for future pods, which can move to another node. */

@@ -27,13 +27,13 @@ export type PolicyPin = (typeof POLICY_PINS)[number];
 
 export const Unpin = z.array(z.enum(POLICY_PINS)).meta({ maxItems: 100 });
 
-/** All pins that a user may override. Clients of 0.15 refuse `resized` in `assumptions`, so a plan has a note for it. */
+/** All pins that a user may override. A plan states `resized` as the fact `ignoresResizes`. */
 export const LIFTABLE_PINS = [...POLICY_PINS, 'resized'] as const;
 export type LiftablePin = (typeof LIFTABLE_PINS)[number];
 
 /**
- * The values of the setting `unpin`. `node-broken` lets pods move to nodes that look broken. Clients of 0.15 refuse
- * it in `assumptions`, so it reaches a plan as the note `faults-ignored`.
+ * The values of the setting `unpin`. `node-broken` lets pods move to nodes that look broken. A plan states
+ * that as the fact `ignoresFaults`.
  */
 export const UNPIN_VALUES = [...LIFTABLE_PINS, 'node-broken'] as const;
 export type UnpinValue = (typeof UNPIN_VALUES)[number];

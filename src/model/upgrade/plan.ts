@@ -4,7 +4,9 @@ import { formatMoney } from '../decimal.ts';
 import type { Plan, PlanClaim, SavedPlan, Warning } from '../plan.ts';
 import { parseAmount } from '../score.ts';
 import type { Bill } from '../snapshot/bill.ts';
-import { notesIn, planMark } from '../snapshot/notes.ts';
+import type { PlanFacts } from '../snapshot/facts.ts';
+import { carriedFacts, factsField } from '../snapshot/with-facts.ts';
+import { factsIn } from './facts.ts';
 import { upgradeWarning } from './warnings.ts';
 
 export function upgradePlan(plan: SavedPlan): Plan {
@@ -54,8 +56,9 @@ function isBefore({ solverVersion = '' }: PlanClaim, minor: number): boolean {
 const NOWHERE = 'restow.dev/needs-version-0.7';
 
 function withCurrentRules<Given extends PlanClaim>(plan: Given): Given {
-  const warnings = [...(plan.warnings ?? []).map(upgradeWarning), ...marksOf(plan)];
-  const upgraded = { ...plan, ...(warnings.length > 0 && { warnings }) };
+  const warnings = plan.warnings?.map(upgradeWarning);
+  const facts = plan.facts ?? planFactsIn(plan, warnings);
+  const upgraded = { ...plan, ...(warnings && { warnings }), ...factsField(facts) };
   const { rules, traffic } = plan;
   if (rules?.compliance) {
     const { compliance: all, ...others } = rules;
@@ -63,7 +66,7 @@ function withCurrentRules<Given extends PlanClaim>(plan: Given): Given {
     upgraded.rules = { ...others, ...(compliance.length > 0 && { compliance }) };
   }
   // Without its rules, a plan may lack its latencies. A limit would then refuse every move between locations.
-  if (notesIn(upgraded).lacksRules && traffic?.calls && !traffic.latency)
+  if (facts.lacksRules && traffic?.calls && !traffic.latency)
     upgraded.traffic = {
       ...traffic,
       calls: traffic.calls.map(({ maxLatencyMicroseconds: _, ...call }) => call),
@@ -71,14 +74,15 @@ function withCurrentRules<Given extends PlanClaim>(plan: Given): Given {
   return upgraded;
 }
 
-function marksOf(plan: PlanClaim): Warning[] {
-  const marked = notesIn(plan);
+function planFactsIn(plan: PlanClaim, warnings: readonly Warning[] = []): PlanFacts {
+  const isMarked = (mark: string): boolean =>
+    warnings.some(({ code, subject }) => code === 'conversion' && subject === mark);
   // Servers before 0.6 left out `rules` without a mark. A plan with latency limits always had some.
-  const lacksRules = !plan.rules && (isBefore(plan, 6) || (plan.solverVersion && plan.calls?.limited));
-  // Version 0.6 kept no room for a lost node within its holds.
-  const hasLooseHolds = plan.holds && isBefore(plan, 7);
-  return [
-    ...(lacksRules && plan.slots.length > 0 && !marked.lacksRules ? [planMark('rules')] : []),
-    ...(hasLooseHolds && !marked.hasLooseHolds ? [planMark('holds')] : []),
-  ];
+  const hadRules = isBefore(plan, 6) || Boolean(plan.solverVersion && plan.calls?.limited);
+  return {
+    ...carriedFacts({ facts: factsIn(warnings) }).facts,
+    lacksRules: isMarked('rules') || (!plan.rules && hadRules && plan.slots.length > 0),
+    // Version 0.6 kept no room for a lost node within its holds.
+    looseHolds: isMarked('holds') || (plan.holds && isBefore(plan, 7)),
+  };
 }

@@ -2,11 +2,22 @@
 
 import type { Options } from '../options.ts';
 import type { Alternatives } from '../snapshot/cluster-facts.ts';
+import { withFacts } from '../snapshot/with-facts.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
+import { factsIn, isEncodedFact } from './facts.ts';
 import { upgradeWarning } from './warnings.ts';
 
-/** Returns the snapshot itself if it is up to date. The upgrade keeps its digest. */
-export function upgradeSnapshot(snapshot: Snapshot): Snapshot {
+/** Returns the snapshot itself if it is up to date. */
+export function upgradeSnapshot(given: Snapshot): Snapshot {
+  const snapshot = withCodes(given);
+  const { facts, warnings } = snapshot;
+  if (facts || !warnings) return snapshot;
+  const others = warnings.filter((each) => !isEncodedFact(each));
+  const decoded = withFacts({ ...snapshot, warnings: others }, factsIn(warnings));
+  return decoded.facts ? decoded : snapshot;
+}
+
+function withCodes(snapshot: Snapshot): Snapshot {
   const workloads = mapChanged(snapshot.workloads, upgradeWorkload);
   const warnings = snapshot.warnings && mapChanged(snapshot.warnings, upgradeWarning);
   const alternatives = snapshot.alternatives && withOfferNotes(snapshot.alternatives);

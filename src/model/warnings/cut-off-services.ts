@@ -1,11 +1,8 @@
 import { planWarning } from '../plan/plan-causes.ts';
 import type { Plan, Warning } from '../plan.ts';
-import { notesIn } from '../snapshot/notes.ts';
 import { countsOf } from '../snapshot/placement.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 
-/** Ends the label of a note on a load balancer's nodes if a new node would join them. */
-export const OPEN_ENTRY = '+';
 export const SERVICE_CUT_OFF = 'service-cut-off';
 
 /** Warns of each Service that outside traffic reaches today, and no longer once the drained nodes are down. */
@@ -14,20 +11,19 @@ export function cutOffWarnings(
   { options, placement, opened = [] }: Pick<Plan, 'options' | 'placement' | 'opened'>,
 ): Warning[] {
   const drained = new Set(options.drain?.nodes);
-  const entries = drained.size > 0 ? notesIn(snapshot).onNodes('entry-nodes') : [];
+  const entries = drained.size > 0 ? (snapshot.facts?.balancers ?? []) : [];
   if (entries.length === 0) return [];
   const ready = new Set(snapshot.nodes.flatMap(({ name, ready }) => (ready === false ? [] : name)));
   const before = new Map(snapshot.workloads.map((each) => [workloadKey(each), [...countsOf(each).keys()]]));
   const after = new Map(placement.map(({ workload, nodes }) => [refKey(workload), Object.keys(nodes)]));
-  const local = Map.groupBy(notesIn(snapshot).onNodes('local-service'), ({ label }) => label);
-  const subjects = entries.flatMap(({ subject, nodes, label }) => {
+  const subjects = entries.flatMap(({ subject, nodes, takesNewNodes, localServices = [] }) => {
     const today = new Set(nodes).intersection(ready);
     const later = today
       .difference(drained)
-      .union(new Set(label?.endsWith(OPEN_ENTRY) ? opened.map(({ node }) => node) : []));
+      .union(new Set(takesNewNodes ? opened.map(({ node }) => node) : []));
     if (later.size === 0) return today.size > 0 ? subject : [];
-    // With local traffic, a pod must also run on one of the nodes. Such a note lists workloads.
-    return (local.get(label) ?? []).flatMap(({ subject: service, nodes: workloads }) => {
+    // With local traffic, a pod must also run on one of the nodes.
+    return localServices.flatMap(({ subject: service, workloads }) => {
       const isOn = (hosts: typeof before, some: ReadonlySet<string>): boolean =>
         workloads.some((key) => hosts.get(key)?.some((node) => some.has(node)));
       return isOn(before, today) && !isOn(after, later) ? service : [];

@@ -149,7 +149,7 @@ function pinRemedy(
     const danger = hasOnlyDeletedDisks(pins) ? 'the volume cannot attach again' : 'a restart may erase it';
     return `move the data to a new claim, because ${danger}`;
   }
-  if (cause === 'owner-unknown' && snapshot.warnings?.some(({ code }) => code === 'partial-dump'))
+  if (cause === 'owner-unknown' && snapshot.facts?.partialDump)
     return `export the whole cluster with \`${DUMP_COMMAND}\``;
   return CAUSES[cause]?.remedy ?? remedyFor(cause as ReasonCode);
 }

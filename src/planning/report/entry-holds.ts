@@ -4,9 +4,7 @@ import { ANNOUNCER_NAMES } from '../../kubernetes/nodes/balancers.ts';
 import { REMOVABLE } from '../../kubernetes/pins/annotations.ts';
 import type { Plan } from '../../model/plan.ts';
 import { unreachedNodes } from '../../model/scheduling/borders.ts';
-import { retentions } from '../../model/scheduling/retentions.ts';
-import { EGRESS_SUBJECT } from '../../model/snapshot/node-notes.ts';
-import { notesIn } from '../../model/snapshot/notes.ts';
+import { needsOf, retentions } from '../../model/scheduling/retentions.ts';
 import { type Node, refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
 import type { savingTest } from './saving-test.ts';
 
@@ -24,9 +22,7 @@ export function entryHolds(
   held: ReadonlySet<Node>,
   couldSave: ReturnType<typeof savingTest>,
 ): { cause: string; node: Node; daemon: string }[] {
-  const noted = notesIn(snapshot)
-    .onNodes(CAUSE)
-    .filter(({ isService }) => isService);
+  const noted = needsOf(snapshot, 'service');
   if (noted.length === 0) return [];
   const retained = retentions(snapshot, options);
   const inUse = new Set(placement.flatMap(({ nodes }) => Object.keys(nodes)));
@@ -60,13 +56,13 @@ export function unsteeredWorkloads(snapshot: Snapshot): Set<string> {
 
 /** @param subjects those of the blocker `ingress-nodes` */
 export function entryRemedy(snapshot: Snapshot, subjects: readonly string[]): string {
-  const notes = notesIn(snapshot)
-    .onNodes(CAUSE)
-    .filter(({ subject }) => subjects.includes(subject));
-  const remedies = notes.map(({ subject, isService, label }) => {
-    if (subject === EGRESS_SUBJECT)
+  const needs = needsOf(snapshot, 'service', 'egress', 'ingress').filter(({ subject }) =>
+    subjects.includes(subject),
+  );
+  const remedies = needs.map(({ kind, label }) => {
+    if (kind === 'egress')
       return `if no EgressIP needs the nodes with the label ${label}, annotate them ${RELEASE}`;
-    if (!isService) return `annotate a spare node, or the DaemonSet, ${RELEASE}`;
+    if (kind === 'ingress') return `annotate a spare node, or the DaemonSet, ${RELEASE}`;
     if (ANNOUNCER_NAMES.includes(`${label}`))
       return `run ${label} on more nodes, or annotate the Service ${RELEASE}`;
     return label === 'externalIPs'

@@ -10,7 +10,6 @@ import { peakedResources, peakOf } from '../../model/replicas/peaks.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { gpusIn, isGpu } from '../../model/snapshot/gpu-headroom.ts';
 import { GROUP_LABELS } from '../../model/snapshot/node-groups.ts';
-import { notedNodes } from '../../model/snapshot/notes.ts';
 import { byName, countReplicas } from '../../model/snapshot/placement.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import type { SimpleReason } from '../../reasons/simple.ts';
@@ -40,7 +39,7 @@ export function reportNodes(
   const snapshot = inForce(given, plan.options, targetNodes(plan));
   const existing = new Set(given.nodes.map(({ name }) => name));
   const removed = new Set(nodesToRemove(plan));
-  const guessed = notedNodes(given, 'flat-rate-nodes');
+  const guessed = new Set(given.facts?.flatRateNodes);
   const removerOf = removerIn(given);
   const held = new Set(plan.room?.nodes.map(({ node }) => node));
   const byNode = podsByNode(snapshot, plan);

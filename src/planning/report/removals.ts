@@ -6,14 +6,13 @@ import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { nodesToRemove } from '../../model/plan/removable.ts';
 import type { Plan } from '../../model/plan.ts';
 import { retentions } from '../../model/scheduling/retentions.ts';
-import { notedNodes, notesIn } from '../../model/snapshot/notes.ts';
 import type { Node, Snapshot } from '../../model/snapshot.ts';
 import type { ReportWarning } from './format.ts';
 import { warningFor } from './warning-text.ts';
 import { someOf, sumOfPrices } from './wording.ts';
 
 export function removerIn(snapshot: Snapshot): (node: Node) => 'karpenter' | 'cluster-autoscaler' | 'user' {
-  const managed = notedNodes(snapshot, 'full-groups').union(new Set(snapshot.alternatives?.autoscaled));
+  const managed = new Set(snapshot.facts?.fullGroupNodes).union(new Set(snapshot.alternatives?.autoscaled));
   return ({ name, labels = {} }) => {
     if (!managed.has(name)) return 'user';
     return NODE_POOL in labels ? 'karpenter' : 'cluster-autoscaler';
@@ -28,9 +27,9 @@ export function removalWarnings(snapshot: Snapshot, plan: Plan): ReportWarning[]
 }
 
 function lostDaemons(snapshot: Snapshot, plan: Plan, removed: ReadonlySet<string>): ReportWarning[] {
-  const lost = notesIn(snapshot)
-    .onNodes('daemon-nodes')
-    .filter(({ nodes: hosts }) => hosts.every((name) => removed.has(name)));
+  const lost = (snapshot.facts?.daemons ?? []).filter(({ nodes: hosts }) =>
+    hosts.every((name) => removed.has(name)),
+  );
   if (lost.length === 0) return [];
   const { nodes } = inForce(snapshot, plan.options, targetNodes(plan));
   const groups = new Map(

@@ -180,11 +180,12 @@ function wipedPods(snapshot: Snapshot, plan: Plan): number {
 }
 
 /** The moves that lose emptyDir data. */
-export function wipingMoves({ warnings = [], alternatives, workloads }: Snapshot, plan: Plan): Move[] {
+export function wipingMoves({ facts, alternatives, workloads }: Snapshot, plan: Plan): Move[] {
   const owners = new Set(
     [
-      ...warnings.filter(({ code }) => code === 'empty-dir').map(({ subject }) => subject),
-      ...(alternatives?.restartable ?? []).map((ref) => refKey(ref)),
+      ...[...(facts?.emptyDirWorkloads ?? []), ...(alternatives?.restartable ?? [])].map((ref) =>
+        refKey(ref),
+      ),
       ...workloads.filter(({ restarts }) => restarts).map(workloadKey),
     ].map(ownerKey),
   );

@@ -1,14 +1,15 @@
 import { resourceUnits } from '../../model/quantity.ts';
 import type { Resize } from '../../model/snapshot/resizes.ts';
+import { withFacts } from '../../model/snapshot/with-facts.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { boundedWarnings } from '../bounded-warnings.ts';
 
-/** The code of the warning that marks a snapshot whose requests are not those of the cluster. */
+/** The code of the warning on a snapshot whose requests are not those of the cluster. */
 export const RIGHT_SIZED = 'right-sized';
 
-export function isRightSized({ warnings = [] }: Pick<Snapshot, 'warnings'>): boolean {
-  return warnings.some(({ code }) => code === RIGHT_SIZED);
+export function isRightSized({ facts }: Pick<Snapshot, 'facts'>): boolean {
+  return facts?.rightSized === true;
 }
 
 /** The snapshot as it would be once the changes have rolled out, with every pod on the node it has now. */
@@ -47,5 +48,5 @@ export function withResizes(snapshot: Snapshot, resizes: readonly Resize[]): Sna
     { code: RIGHT_SIZED, subject: RIGHT_SIZED, message },
     ...(snapshot.warnings ?? []),
   ]);
-  return { ...snapshot, workloads, warnings };
+  return withFacts({ ...snapshot, workloads, warnings }, { rightSized: true });
 }

@@ -1,8 +1,9 @@
 /** Settings files outlive nodes, and name workloads that are scaled to zero. Such a name gets a warning instead of an error. */
+
 import { listedNames, withListedNames } from '../../model/options/existing.ts';
 import type { Options } from '../../model/options.ts';
 import type { PlanRequest } from '../../model/read-request.ts';
-import { withNote } from '../../model/snapshot/request-notes.ts';
+import { withWarning } from '../../model/snapshot/with-facts.ts';
 import { type Call, refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
 import type { StatedNetwork } from '../../network/stated-network.ts';
 import type { ObjectIndex } from '../object-index.ts';
@@ -34,7 +35,9 @@ export function withoutStaleNames({ snapshot, options }: PlanRequest, objects: O
   const fitted = KINDS.reduce((sum, kind) => withListedNames(sum, kind, stays[kind]), options);
   const message = staleNamesText(options, fitted);
   return {
-    snapshot: message ? withNote(snapshot, 'stale-names', 'settings', message) : snapshot,
+    snapshot: message
+      ? withWarning(snapshot, { code: 'stale-names', subject: 'settings', message })
+      : snapshot,
     options: fitted,
   };
 }
@@ -66,12 +69,11 @@ export function withoutIdleCalls(
   if (names.length === 0) return [snapshot, network];
   const runs = (call: Call): boolean => idleIn(endsOf(call)).length === 0;
   return [
-    withNote(
-      snapshot,
-      'stale-calls',
-      'network',
-      `Ignored the calls of workloads without pods: ${someOf(names, 1000)}.`,
-    ),
+    withWarning(snapshot, {
+      code: 'stale-calls',
+      subject: 'network',
+      message: `Ignored the calls of workloads without pods: ${someOf(names, 1000)}.`,
+    }),
     {
       ...network,
       ...(calls && { calls: calls.filter(runs) }),

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { bindingHolds } from '../../../src/model/plan/holds.ts';
 import { readPlan } from '../../../src/model/read-plan.ts';
-import { notesIn } from '../../../src/model/snapshot/notes.ts';
 import { upgradeSnapshot } from '../../../src/model/upgrade/snapshot.ts';
 import { releasesFrom } from './releases.ts';
 
@@ -15,7 +14,7 @@ test.each(releasesFrom('0.3'))(
     const plan = readPlan(saved);
     expect(plan).toMatchObject({ slots: saved.slots, bill: saved.bill, options: saved.options });
     expect(readPlan(plan)).toEqual(plan);
-    expect(notesIn(plan).lacksRules).toBe(saved.rules === undefined);
+    expect(plan.facts?.lacksRules ?? false).toBe(saved.rules === undefined);
   },
 );
 

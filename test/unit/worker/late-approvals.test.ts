@@ -1,6 +1,5 @@
 import { env } from 'cloudflare:workers';
 import { beforeEach, expect, test } from 'vitest';
-import { nodeNote } from '../../../src/model/snapshot/node-notes.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { slowZoneSnapshot } from '../../generate/slow-zone.ts';
 import { endJobs } from './end-jobs.ts';
@@ -370,7 +369,7 @@ test.each([
   [
     'empty, and only looks broken',
     cluster(),
-    { ...drained(CORDONED), warnings: [nodeNote('broken-nodes', 'KernelDeadlock=True', ['a'])] },
+    { ...drained(CORDONED), facts: { broken: [{ subject: 'KernelDeadlock=True', nodes: ['a'] }] } },
     /^approved/,
   ],
   ['only cordoned', cluster(), cluster({ a: CORDONED }), /^approved/],

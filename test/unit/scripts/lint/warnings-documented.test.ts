@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { DOCUMENTED_CAUSES, warningsPage } from '../../../../scripts/warnings-page.ts';
 import { WARNING_CODES } from '../../../../src/model/plan.ts';
 
-/** These files give codes and causes to other things: pins, obstacles to a drain, notes on nodes, needs and risks. */
+/** These files give codes and causes to other things: pins, obstacles to a drain, needs and risks. */
 const OTHER_CODES = /kubernetes\/(?!groups|input\/object-set)|planning\/drain|report\/(step|risks)/;
 const SOURCES = globSync([
   'src/{model,planning,solver,kubernetes,api/requests}/**/*.ts',
@@ -16,7 +16,6 @@ const ALL_TEXT = SOURCES.map(({ text }) => text).join('\n');
 const MAKERS: Readonly<Record<string, number>> = {
   planWarning: 0,
   workloadsWarning: 0,
-  withNote: 1,
   warn: 1,
 };
 /** The causes that are put together from a prefix and a word. */
@@ -58,7 +57,7 @@ test('docs/reference/warnings.md is current', () => {
 
 test('it lists every code and cause that the source gives a warning', () => {
   const found = SOURCES.filter(
-    ({ file, text }) => !OTHER_CODES.test(file) && /\b(code|cause):|(Warning|withNote|warn)\(/.test(text),
+    ({ file, text }) => !OTHER_CODES.test(file) && /\b(code|cause):|(Warning|warn)\(/.test(text),
   ).flatMap(causesIn);
   expect(new Set(found).size).toBeGreaterThan(80);
   // `conversion` always has a cause. The others occur only in stored reports and plans.

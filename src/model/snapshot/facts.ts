@@ -1,0 +1,108 @@
+/** What a conversion or a request knows beyond nodes and workloads. Code decides by these facts, never by a warning. */
+import { z } from 'zod';
+import { LIMITS } from '../limits.ts';
+import { NodeName, WorkloadRef } from '../values/names.ts';
+import { MAX_SUBJECT_LENGTH } from './causes.ts';
+
+const Subject = z.string().max(MAX_SUBJECT_LENGTH);
+const Nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes });
+const Workloads = z.array(WorkloadRef).meta({ maxItems: LIMITS.workloads });
+const Flag = z.boolean().optional();
+const listOf = <Item extends z.ZodType>(item: Item): z.ZodOptional<z.ZodArray<Item>> =>
+  z.array(item).meta({ maxItems: LIMITS.workloads }).optional();
+
+const NodeNeed = z
+  .strictObject({
+    kind: z
+      .enum(['service', 'egress', 'ingress', 'storage', 'autoscaler', 'tainted-pool', 'region-worker'])
+      .describe('What needs the nodes. `ingress` and `storage` are DaemonSets.'),
+    subject: Subject.describe('Its name, for messages.'),
+    nodes: Nodes.describe('The nodes that it needs.'),
+    label: Subject.optional().describe('The node label, announcer or field that limits it to some nodes.'),
+  })
+  .meta({ id: 'NodeNeed' });
+export type NodeNeed = z.infer<typeof NodeNeed>;
+
+const LocalService = z
+  .strictObject({
+    subject: Subject.describe('The Service.'),
+    workloads: Workloads.describe('The workloads behind it.'),
+  })
+  .meta({ id: 'LocalService' });
+
+const Balancer = z
+  .strictObject({
+    subject: Subject.describe('The Services that it serves.'),
+    nodes: Nodes.describe('The only nodes to which it sends outside traffic.'),
+    takesNewNodes: Flag.describe('Whether a new node would join them.'),
+    localServices: listOf(LocalService).describe('Its Services that reach only pods on these nodes.'),
+  })
+  .meta({ id: 'Balancer' });
+export type Balancer = z.infer<typeof Balancer>;
+
+const NamedNodes = z
+  .strictObject({
+    subject: Subject.describe('What the nodes have in common.'),
+    nodes: Nodes.describe('The names of the nodes.'),
+  })
+  .meta({ id: 'NamedNodes' });
+export type NamedNodes = z.infer<typeof NamedNodes>;
+
+const MissedTargets = z
+  .strictObject({
+    missed: Workloads.describe('The workloads whose calls the plan shortens.'),
+    others: Workloads.optional().describe('The workloads of the other targets, whose calls stay as fast.'),
+    floorMicroseconds: z.number().min(0).describe('The round trip up to which a call is fast enough.'),
+    leastGainMicroseconds: z.number().min(0).describe('A plan must shorten the calls by more than this.'),
+  })
+  .meta({ id: 'MissedTargets' });
+export type MissedTargets = z.infer<typeof MissedTargets>;
+
+/** The facts that a plan repeats, because its checks, runs and reports need them without the snapshot. */
+export const CARRIED_FACTS = {
+  futurePods: listOf(NamedNodes).describe('The nodes that hold room for pods that do not run yet, by owner.'),
+  unplacedOwners: listOf(Subject).describe('The owners of future pods that lack room even before a plan.'),
+  ignoresFaults: Flag.describe('Whether pods may move to nodes that look broken.'),
+  ignoresResizes: Flag.describe('Whether pods may move although a limit was raised in place.'),
+  readsUsage: Flag.describe('Whether the peaks come from measured usage, which a run then reads again.'),
+  targets: MissedTargets.optional().describe('The missed response-time targets that a plan answers.'),
+  partialDump: Flag.describe('Whether the dump seems to lack objects.'),
+  rightSized: Flag.describe('Whether requests are lower than in the cluster.'),
+  whatIf: Flag.describe('Whether pending pods come from manifests that the cluster lacks.'),
+};
+
+export const Facts = z
+  .strictObject({
+    needs: listOf(NodeNeed).describe('The nodes that stay for a Service, a daemon or a pool.'),
+    balancers: listOf(Balancer).describe('The load balancers that use only some nodes.'),
+    replaceableNodes: Nodes.optional().describe(
+      'Nodes that stay for a load balancer, unless the option `keep` names others that would do.',
+    ),
+    daemons: listOf(NamedNodes).describe('The DaemonSets that run only on some nodes.'),
+    broken: listOf(NamedNodes).describe('The nodes that are closed because they look broken, by sign.'),
+    fullGroupNodes: Nodes.optional().describe('Nodes whose group an autoscaler shrinks, but cannot enlarge.'),
+    flatRateNodes: Nodes.optional().describe('Nodes whose price is estimated from their size alone.'),
+    guessedNodes: Nodes.optional().describe('Nodes of other providers whose price is not stated.'),
+    cloudNodes: Nodes.optional().describe('Beside those, the nodes of the large clouds.'),
+    emptyDirWorkloads: Workloads.optional().describe('Workloads that lose emptyDir data when they move.'),
+    keepsEmptyDirs: Flag.describe('Whether no pod with an emptyDir on disk may move, also a later one.'),
+    ...CARRIED_FACTS,
+  })
+  .meta({
+    id: 'Facts',
+    description:
+      'What Restow found when it converted the cluster. Safeguards depend on it, so send it back unchanged.',
+  });
+export type Facts = z.infer<typeof Facts>;
+
+export const PlanFacts = z
+  .strictObject({
+    ...CARRIED_FACTS,
+    lacksRules: Flag.describe('Whether an earlier release stored the plan without its `rules`.'),
+    looseHolds: Flag.describe('Whether an earlier release kept no room for a lost node within the holds.'),
+  })
+  .meta({
+    id: 'PlanFacts',
+    description: "The snapshot's facts that checks, runs and reports of the plan need.",
+  });
+export type PlanFacts = z.infer<typeof PlanFacts>;
