@@ -55,7 +55,7 @@ const MissedTargets = z
     floorMicroseconds: z.number().min(0).describe('The round trip up to which a call is fast enough.'),
     leastGainMicroseconds: z.number().min(0).describe('A plan must shorten the calls by more than this.'),
   })
-  .meta({ id: 'MissedTargets' });
+  .meta({ id: 'MissedTargets', description: 'The missed response-time targets that a plan answers.' });
 export type MissedTargets = z.infer<typeof MissedTargets>;
 
 /** The facts that a plan repeats, because its checks, runs and reports need them without the snapshot. */
@@ -65,7 +65,7 @@ export const CARRIED_FACTS = {
   ignoresFaults: Flag.describe('Whether pods may move to nodes that look broken.'),
   ignoresResizes: Flag.describe('Whether pods may move although a limit was raised in place.'),
   readsUsage: Flag.describe('Whether the peaks come from measured usage, which a run then reads again.'),
-  targets: MissedTargets.optional().describe('The missed response-time targets that a plan answers.'),
+  targets: MissedTargets.optional(),
   partialDump: Flag.describe('Whether the dump seems to lack objects.'),
   rightSized: Flag.describe('Whether requests are lower than in the cluster.'),
   whatIf: Flag.describe('Whether pending pods come from manifests that the cluster lacks.'),

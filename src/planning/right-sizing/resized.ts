@@ -1,6 +1,6 @@
 import { resourceUnits } from '../../model/quantity.ts';
 import type { Resize } from '../../model/snapshot/resizes.ts';
-import { withFacts } from '../../model/snapshot/with-facts.ts';
+import { FACTS_MARK, withFacts } from '../../model/snapshot/with-facts.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { boundedWarnings } from '../bounded-warnings.ts';
@@ -44,9 +44,11 @@ export function withResizes(snapshot: Snapshot, resizes: readonly Resize[]): Sna
     return { ...workload, requests, replicas, ...peak };
   });
   const message = `The plan assumes lower requests for ${counted(byWorkload.size, 'workloads')}. Merge the patches, then plan again.`;
+  const marked = withFacts({ ...snapshot, workloads, warnings: [] }, { rightSized: true });
   const warnings = boundedWarnings([
     { code: RIGHT_SIZED, subject: RIGHT_SIZED, message },
-    ...(snapshot.warnings ?? []),
+    ...marked.warnings,
+    ...(snapshot.warnings ?? []).filter(({ code }) => code !== FACTS_MARK.code),
   ]);
-  return withFacts({ ...snapshot, workloads, warnings }, { rightSized: true });
+  return { ...marked, warnings };
 }

@@ -75,7 +75,8 @@ test.each(releasesFrom('0.5'))(
     const [saved, shop] = [`test/suites/released/plan-${number}.json`, input].map((file) =>
       JSON.parse(readFileSync(file, 'utf8')),
     );
-    expect(readPlan(saved)).toEqual({ ...saved, warnings: expect.arrayContaining(saved.warnings) });
+    // Version 0.6 kept no room for a lost node within its holds.
+    expect(readPlan(saved)).toEqual({ ...saved, ...(number === 8 && { facts: { looseHolds: true } }) });
     expect(check(shop, saved).violations).toEqual([]);
     expect(
       // Releases up to 0.15 counted traffic without prices as free.

@@ -33,6 +33,12 @@ export async function expectStoredFacts(
     if (body['best']) expect(answer.best, path).toEqual(body['best']);
     if (path.endsWith('/review')) expect(answer.objection, path).toBeUndefined();
   }
+  // A plan's digest was computed before its snapshot had facts.
+  for (const path of Object.keys(released).filter((each) => each.endsWith('/input'))) {
+    const { plan } = await send('GET', path.replace(/\/input$/, ''));
+    const { snapshot } = released[path];
+    expect((await send('POST', '/v1/checks', { snapshot, plan })).violations, path).toEqual([]);
+  }
   expect(await send('GET', '/v1/deployments/applied/savings')).toMatchObject({
     realized: { billBefore: '1.344', billNow: '0.576', perHour: '0.768' },
   });

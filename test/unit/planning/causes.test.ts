@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { pinCodesOf } from '../../../src/kubernetes/pins/reasons.ts';
-import { snapshotDigest } from '../../../src/model/canonical.ts';
 import { upgradeSnapshot } from '../../../src/model/upgrade/snapshot.ts';
 import { upgradeWarning } from '../../../src/model/upgrade/warnings.ts';
 import { notesOf, riskEntries } from '../../../src/planning/report/findings.ts';
@@ -44,7 +43,7 @@ test('older notes and warnings get their codes', () => {
   expect(read('vpa-missing', 'Deployment shop/web', '').workloads).toEqual(['shop/web']);
 });
 
-test('a snapshot without codes has the same digest, blockers and risks', async () => {
+test('a snapshot without codes has the same blockers and risks', async () => {
   const dump = file(list(big, small, deployment('cache', ['big'], scratch), pod('bare', 'small')));
   const { out } = await restow('snapshot', dump, '-o', 'json');
   const older = JSON.parse(out, (key, value) =>
@@ -52,12 +51,7 @@ test('a snapshot without codes has the same digest, blockers and risks', async (
   );
   expect(out).toContain('"pins"');
   const [was, is] = [await report(file(older), ...NO_RESERVE), await report(dump, ...NO_RESERVE)];
-  expect([was.plan.snapshotDigest, was.blockers, was.risks]).toEqual([
-    is.plan.snapshotDigest,
-    is.blockers,
-    is.risks,
-  ]);
-  expect(is.plan.snapshotDigest).toBe(await snapshotDigest(older.snapshot ?? older));
+  expect([was.blockers, was.risks]).toEqual([is.blockers, is.risks]);
 });
 
 test("a user's own reason is no pin of ours", async () => {

@@ -113,8 +113,8 @@ test.each([
 });
 
 test.each([
-  ['one code', () => 'a', '2 more warnings of this kind are omitted.'],
-  ['different codes', (i: number) => `code-${i}`, '2 more warnings of other kinds are omitted.'],
+  ['one code', () => 'a', '3 more warnings of this kind are omitted.'],
+  ['different codes', (i: number) => `code-${i}`, '3 more warnings of other kinds are omitted.'],
 ])('resizing counts the warnings that it cuts from a full list of %s', (_, codeOf, last) => {
   const { snapshot } = toSnapshot([nodes, base, sized('web', ['b'], '3'), vpa('web')]);
   const resizes = snapshot.alternatives?.rightSizing?.resizes ?? [];
@@ -134,7 +134,7 @@ test.each([
     { ...snapshot, warnings: [{ ...full[0], code: codeOf(-1) }, ...warnings.slice(1)] },
     resizes,
   );
-  expect(again.warnings?.at(-1)?.message).toMatch(/^3 more warnings/);
+  expect(again.warnings?.at(-1)?.message).toMatch(/^4 more warnings/);
 });
 
 test('every view says that data matches nothing, and the patches what their evidence lacks', async () => {

@@ -60,9 +60,9 @@ test.each([
   ['a tar', tar],
   ['a tar.gz', gzipSync(tar)],
 ])("%s gives the clean file's plan", async (form, content) => {
-  // Only a cluster-info dump adds a warning, and with it other digests.
-  const { warnings, snapshotDigest, questionDigest } = clean;
-  const own = form === 'cluster-info dump' && { warnings, snapshotDigest, questionDigest };
+  // Only a cluster-info dump looks partial, and so has a warning and other digests.
+  const { warnings, facts, snapshotDigest, questionDigest } = clean;
+  const own = form === 'cluster-info dump' && { warnings, facts, snapshotDigest, questionDigest };
   expect({ ...(await plan(file(content))), ...own }).toEqual(clean);
 });
 
