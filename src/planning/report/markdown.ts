@@ -2,6 +2,7 @@ import { keepsAllNodes } from '../../model/options/goals.ts';
 import { readableUnits, resourceUnits } from '../../model/quantity.ts';
 import { counted } from '../../model/values/counted.ts';
 import { oneLine } from '../../network/drawing.ts';
+import { isPartialDump } from './advice.ts';
 import { blockerText } from './blockers.ts';
 import { findingsOf, riskEntries } from './findings.ts';
 import type { GroupChange, Report, ReportNode, Step } from './format.ts';
@@ -207,7 +208,10 @@ export function markdownReport(report: Report): string {
       steps.flatMap(({ notes = [] }) => notes.map((note) => `- ${code(note)}`)),
       BUDGET.text / 2,
     ),
-    nodeTable('Nodes to remove', having('removed')),
+    nodeTable(
+      isPartialDump(report) ? 'Nodes that could go if the dump were whole' : 'Nodes to remove',
+      having('removed'),
+    ),
     nodeTable('Nodes to add', having('added')),
     markdownMoves(report.moves),
     section(

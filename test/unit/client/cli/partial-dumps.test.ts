@@ -11,6 +11,7 @@ import { harness } from './harness.ts';
 interface Item {
   kind: string;
   metadata: { name: string; namespace?: string };
+  spec?: { nodeName?: string };
 }
 
 const { file, restow } = harness(['--steps', 'none', '--work-limit', '1000']);
@@ -25,7 +26,22 @@ test.each([
   [
     'no pods of two namespaces',
     part(({ kind, metadata }) => kind !== 'Pod' || !['billing', 'media'].includes(`${metadata.namespace}`)),
-    'missing in billing, media',
+    'missing: ReplicaSet billing/',
+  ],
+  [
+    'no pods of two node pools',
+    part(({ kind, spec }) => kind !== 'Pod' || !/^(wide|spot)/.test(`${spec?.nodeName}`)),
+    'The pods of running workloads are missing',
+  ],
+  [
+    'the objects and Services of two namespaces',
+    list(
+      items.filter(
+        ({ kind, metadata }) => kind === 'Node' || /^(shop|kube-system)$/.test(`${metadata.namespace}`),
+      ) as never,
+      service('kube-system'),
+    ),
+    'The Services of the namespace default are missing',
   ],
 ])('a dump with %s is refused in the same words everywhere', async (_, dump, sign) => {
   const answer = readSnapshotRequest({ objects: dump });
@@ -90,11 +106,67 @@ test('a cluster-info dump needs -A', async () => {
   );
 });
 
+/** The API server gives each write a higher version than all before. */
+function at<Each extends object>(version: number, objects: readonly Each[]): Each[] {
+  return objects.map((each) => ({
+    ...each,
+    metadata: { ...(each as Partial<Item>).metadata, resourceVersion: `${version}` },
+  }));
+}
+
+const real = node('a', {}, { status });
+const running = [real, ...web, ...deployment('dns', ['a'], { namespace: 'kube-system' }), service('default')];
+/** A Deployment and its ReplicaSet, which both report ready pods that the dump lacks. */
+const owners = (namespace: string, readyReplicas: number) =>
+  deployment('absent', Array(readyReplicas).fill('a'), { namespace })
+    .filter(({ kind }) => kind !== 'Pod')
+    .map((each) => ({ ...each, status: { readyReplicas } }));
+
+test.each([
+  ['four pods', 'shop', 4, 100, 'warned'],
+  ['five pods', 'shop', 5, 100, 'refused'],
+  ['five pods that started during the export', 'shop', 5, 101, 'whole'],
+  ['the only pod of a namespace', 'preview', 1, 100, 'warned'],
+  ['both pods of a namespace', 'preview', 2, 100, 'refused'],
+  ['a namespace that started during the export', 'preview', 9, 101, 'warned'],
+])('a dump that lacks %s', (_, namespace, count, version, outcome) => {
+  const answer = readSnapshotRequest({
+    objects: list(at(100, running), at(version, owners(namespace, count))),
+  });
+  const isWarned = JSON.stringify(answer).includes('partial-dump');
+  expect('errors' in answer ? 'refused' : isWarned ? 'warned' : 'whole').toBe(outcome);
+});
+
+test('the Service of an added manifest does not make a dump without Services partial', async () => {
+  const manifest = file(list(deployment('new', [], { namespace: 'new' })[0], service('new')));
+  expect((await restow('plan', file(list(running.slice(0, -1))), '--add', manifest)).code).toBe(0);
+});
+
+test('a report on a dump that looks partial does not tell anyone to remove nodes', async () => {
+  const dump = file(
+    list(
+      running,
+      ['b', 'c'].map((name) => node(name, {}, { status })),
+      owners('shop', 1),
+    ),
+  );
+  const { text, err } = await restow('plan', dump);
+  expect(text + err).toContain('remove no node yet');
+  expect(text).toMatch(/If the dump were whole, the plan would remove \d of 3 nodes/);
+  expect((await restow('plan', dump, '-o', 'markdown')).text).not.toContain('Nodes to remove');
+});
+
 test('50 dumps that were taken while pods were being replaced are read', { tags: 'slow' }, () => {
   const lone = deployment('lone', [], { namespace: 'lone', deployment: { status: { readyReplicas: 1 } } });
   for (let seed = 1; seed <= 50; seed++) {
     const random = new Rng(seed);
-    const busy = part(({ kind }) => kind !== 'Pod' || random.below(10) > 0);
+    const late = items.filter(({ kind }) => kind === 'Pod' && random.below(10) === 0);
+    // A pod that starts after the list of pods changes its owners, which are listed later.
+    const isChanged = ({ kind, metadata: { name, namespace } }: Item): boolean =>
+      kind !== 'Pod' &&
+      late.some(({ metadata }) => metadata.namespace === namespace && metadata.name.startsWith(name));
+    const listed = items.filter((item) => !late.includes(item));
+    const busy = listed.flatMap((item) => at(isChanged(item) ? 101 : 100, [item]));
     expect(() => toSnapshot([busy, lone]), `seed ${seed}`).not.toThrow();
   }
 });
