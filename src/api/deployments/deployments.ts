@@ -42,9 +42,9 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
         known,
       }));
       const figures = await overviews(storeOf(context), service.now());
-      const list = toList(rows, page, ({ id, known }) => ({
+      const list = toList(rows, page, ({ name, known }) => ({
         ...deploymentShown(known),
-        overview: figures.get(id),
+        overview: figures.get(name),
       }));
       return context.json({ ...list, totals: totalsOf(figures.values()) });
     },

@@ -1,3 +1,4 @@
+import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import hand from '../../../examples/hand/snapshot.json';
@@ -87,4 +88,77 @@ test('the snapshots give the bill over time, and estimates are marked', async ()
   ]);
   const { items, totals } = await call('GET', 'deployments?limit=1');
   expect([items[0].overview.isEstimated, totals[0].isEstimated]).toEqual([true, true]);
+});
+
+/** A run has removed b2, at 0.4 an hour. The traffic between the zones stays. */
+function zoned(isDone: boolean, more: object = {}) {
+  const on = (name: string, cpu: number, host: string, movable = false) => ({
+    name,
+    requests: { cpu },
+    replicas: { [host]: 1 },
+    movable,
+  });
+  return {
+    nodes: ['a1', 'b1', ...(isDone ? [] : ['b2'])].map((name) => ({
+      name,
+      location: `us-east-1${name[0]}`,
+      pricePerHour: 0.4,
+      allocatable: { cpu: 8 },
+    })),
+    workloads: [on('db', 7, 'a1'), on('web', 3, 'b1'), on('api', 3, isDone ? 'b1' : 'b2', true)],
+    calls: [{ from: 'api', to: 'db', stress: '4M' }],
+    ...more,
+  };
+}
+
+async function afterRun(more?: object): Promise<void> {
+  await call('PUT', 'deployments/shop/snapshot', zoned(false, more));
+  const path = `deployments/shop/plans/${(await call('POST', 'deployments/shop/plans', {})).id}`;
+  await endJobs();
+  await call('POST', `${path}/approve`, {});
+  await call('POST', `${path}/claims`, { seconds: 60 });
+  await call('POST', `${path}/claims/1/end`, { result: 'applied' });
+  await call('PUT', 'deployments/shop/snapshot', zoned(true, more));
+}
+
+const realized = async (): Promise<string> =>
+  (await call('GET', 'deployments/shop/savings')).realized.perHour;
+
+test('estimates in place of own traffic prices add nothing to the realized saving', async () => {
+  const trafficPrices = ['ab', 'ba'].map(([from, to]) => ({
+    from: `us-east-1${from}`,
+    to: `us-east-1${to}`,
+    pricePerGB: '0.05',
+  }));
+  await afterRun({ trafficPrices });
+  expect(await realized()).toBe('0.4');
+  await call('PUT', 'deployments/shop/snapshot', zoned(true));
+  expect(await realized()).toBe('0.4');
+});
+
+test('a baseline of 0.15 and a bill of 0.16 give a realized saving without a new upload', async () => {
+  await afterRun();
+  const baseline = { currency: 'USD', perHour: '1.2', isEstimated: false, unpriced: 0 };
+  const latest = { ...baseline, perHour: '1.376', hasTraffic: true };
+  const bills = { baseline, since: now, latest, at: now, accrued: '0', claims: 1 };
+  await env.DB.batch([
+    env.DB.prepare('UPDATE deployments SET bills = ?').bind(JSON.stringify(bills)),
+    env.DB.prepare('UPDATE deployment_snapshots SET bill = ?').bind(JSON.stringify(latest)),
+  ]);
+  expect((await call('GET', 'deployments')).items[0].overview.realizedMonthlySaving).toBe('292');
+  expect(await realized()).toBe('0.4');
+});
+
+test("the metrics have each deployment's known amounts, with their currency", async () => {
+  await afterRun({ trafficPrices: [] });
+  await call('PUT', 'deployments/paris/snapshot', { ...hand, currency: 'EUR' });
+  await call('POST', 'deployments/paris/plans', {});
+  await endJobs();
+  const text = await (await app.request('/metrics')).text();
+  expect(text.match(/^restow_deployment_.*/gm)?.sort()).toEqual([
+    'restow_deployment_bill_per_month{deployment="paris",currency="EUR"} 8760',
+    'restow_deployment_bill_per_month{deployment="shop",currency="USD"} 584',
+    'restow_deployment_planned_saving_per_month{deployment="paris",currency="EUR"} 7300',
+    'restow_deployment_realized_saving_per_month{deployment="shop",currency="USD"} 292',
+  ]);
 });
