@@ -4,7 +4,7 @@ import { errorLine } from '../../src/model/values/error-list.ts';
 import { Failure } from './failure.ts';
 
 /** The fields of a price file, whose likely mistakes show only beside the cluster. */
-const IN_PRICES = /^\/(prices|nodePrices|commitments)\b/;
+const IN_PRICES = /^\/(prices|nodePrices|commitments|trafficPrices)\b/;
 
 /** What to call the place that a JSON pointer names. */
 type PlaceName = (pointer: string) => string;

@@ -9,7 +9,6 @@ export const TITLE_LINES = 20;
 /** Two or more spaces between words, as between aligned columns. */
 const COLUMN_GAP = /[^\s,;|] {2,}[^\s,;|]/;
 const DECIMAL = /^\p{Sc}?\d+[.,]\d+\p{Sc}?$/u;
-const YEAR = /(?<![\w,])20\d\d(?![\w.,])/;
 
 /**
  * Each of the first lines, split in each way. Those with a delimiter come first. Splitting at spaces is a guess, because
@@ -42,34 +41,15 @@ export function firstRowBelow(header: Header, lines: readonly string[]): Row | u
   return undefined;
 }
 
+export function hasColumnGaps({ text }: Header): boolean {
+  return COLUMN_GAP.test(text);
+}
+
 /**
- * The first of these candidates whose rows are all rows. One is a title if another header follows it before any data.
- * After data, the second header is left to fail as a row, because passing the first over would drop that data.
+ * The first of the rows with known headings that has no amount. Words with single spaces between them come last,
+ * because a title looks the same.
  */
-export function chooseHeader(candidates: readonly Header[], lines: readonly string[]): Header | undefined {
-  const delimited = candidates.filter(({ delimiter }) => delimiter !== ALIGNED);
-  const rivals = delimited.length > 0 ? delimited : candidates;
-  return rivals.find((header) => {
-    const next = rivals.find(({ line, text }) => line > header.line && text !== header.text);
-    const end = next?.line ?? unknownHeaderBelow(header, lines);
-    if (end === undefined) return true;
-    const rows = new RowReader(header).read(lines.slice(header.line, end - 1), false);
-    return rows.some((row) => holdsData(row, header));
-  });
-}
-
-/** The line of a header with delimiters that the reader does not know, below a title that passes for aligned headings. */
-function unknownHeaderBelow({ delimiter, line }: Header, lines: readonly string[]): number | undefined {
-  const index = lines
-    .slice(0, TITLE_LINES)
-    .findIndex((text, i) => i >= line && isDelimited(text) && /\p{L}/u.test(text) && !/\d/.test(text));
-  return delimiter === ALIGNED && index >= 0 ? index + 1 : undefined;
-}
-
-/** A subtitle has words, and perhaps a date. Only by chance does it fill each of a title's aligned columns. */
-function holdsData({ cells }: Row, header: Header): boolean {
-  if (cells.some((cell) => DECIMAL.test(cell))) return true;
-  const needed = header.delimiter === ALIGNED ? header.cells.length : 2;
-  const text = cells.join(' ');
-  return cells.filter(Boolean).length >= needed && /\d/.test(text) && !YEAR.test(text);
+export function chooseHeader(candidates: readonly Header[]): Header | undefined {
+  const headers = candidates.filter(({ cells }) => !cells.some((cell) => DECIMAL.test(cell)));
+  return headers.find((header) => header.delimiter !== ALIGNED || hasColumnGaps(header)) ?? headers[0];
 }

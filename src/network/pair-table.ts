@@ -4,7 +4,7 @@ import type { NumberFormat } from '../input/number-format.ts';
 import { type Header, TOTAL } from '../input/table-rows.ts';
 import { show } from '../model/values/error-list.ts';
 import { parseTimestamp } from '../model/values/timestamp.ts';
-import { latencyIn, UNKNOWN, unitNamed } from './delay-cells.ts';
+import { latencyIn, NUMBER_AND_UNIT, UNKNOWN, unitNamed } from './delay-cells.ts';
 import type { Measurements } from './measured-delays.ts';
 
 /** Microseconds in one unit of the column of that name. */
@@ -64,18 +64,24 @@ export class PairTable {
     if (cells.length > count || cells.length <= Math.max(from, to, latency))
       return `expected ${count} fields, found ${cells.length}`;
     if (source === '' || target === '') return `"${source === '' ? 'from' : 'to'}" is empty`;
-    const stated =
-      encodingFault(source) ??
-      encodingFault(target) ??
-      (UNKNOWN.test(value) ? Number.NaN : latencyIn(value, unit, format));
+    const stated = encodingFault(source) ?? encodingFault(target) ?? microsecondsIn(value, unit, format);
     if (typeof stated === 'string') return stated;
     const moment = cells[time] ?? '';
     const seconds = moment === '' ? undefined : secondsOf(moment);
     if (seconds !== undefined && !(seconds >= 0 && seconds < 2 ** 32))
       return `${show(moment)} is not a Unix time in seconds`;
-    measurements.add([source], [target], stated * unit, seconds);
+    measurements.add([source], [target], stated, seconds);
     return undefined;
   }
+}
+
+/** A unit after the number overrides the column's. @returns NaN if it is unknown, or else what is wrong with the cell */
+function microsecondsIn(cell: string, ofColumn: number, format: NumberFormat): number | string {
+  if (UNKNOWN.test(cell)) return Number.NaN;
+  const [, number, word = ''] = NUMBER_AND_UNIT.exec(cell) ?? [];
+  const own = unitNamed(word);
+  const latency = latencyIn(own ? number : cell, own ?? ofColumn, format);
+  return typeof latency === 'string' ? latency : latency * (own ?? ofColumn);
 }
 
 function secondsOf(moment: string): number {

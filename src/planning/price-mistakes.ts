@@ -9,6 +9,7 @@ import {
   fractionalDiscounts,
   monthlyPrices,
   noCommitmentMatches,
+  trafficInCents,
 } from '../model/mistakes/prices.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { CatalogSettings } from './alternatives.ts';
@@ -31,20 +32,21 @@ export function priceMistakes(
   const all = new Prices(settings, new Warnings());
   const ofFile = new Prices({ ...settings, nodeTotalHourlyCost: [] }, new Warnings());
   const isNamed = (name: string): boolean => Object.hasOwn(nodePrices, name);
-  const written = new Set(
-    nodes.flatMap((node) =>
-      isNamed(node.name) || (node.statedPrice === undefined && ofFile.isStated(node)) ? node.name : [],
-    ),
-  );
-  // Nodes of one type share a row, so the first speaks for all.
-  const [monthly] = monthlyPrices({
-    ...snapshot,
-    nodes: snapshot.nodes.filter(({ name }) => written.has(name)),
+  const { annotated = [], listed = [] } = Object.groupBy(nodes, (node) => {
+    if (isNamed(node.name)) return 'listed';
+    return node.statedPrice !== undefined ? 'annotated' : ofFile.isStated(node) ? 'listed' : 'unwritten';
   });
+  // Nodes of one type share a row, so the first speaks for all.
+  const monthly = (some: readonly ClusterNode[], field: string): Mistake[] => {
+    const names = new Set(some.map(({ name }) => name));
+    return monthlyPrices({ ...snapshot, nodes: snapshot.nodes.filter(({ name }) => names.has(name)) })
+      .slice(0, 1)
+      .map((mistake) => ({ ...mistake, path: [field] }));
+  };
   return [
-    ...(monthly
-      ? [{ ...monthly, path: [Object.keys(nodePrices).length > 0 ? 'nodePrices' : 'prices'] }]
-      : []),
+    ...monthly(listed, Object.keys(nodePrices).length > 0 ? 'nodePrices' : 'prices'),
+    ...monthly(annotated, 'objects'),
+    ...trafficInCents(settings),
     ...(nodes.some((node) => all.isStated(node)) ? [] : noPriceMatches(nodes, settings)),
     ...fractionalDiscounts({ commitments }),
     ...commitmentsOfSeveralClouds({ nodes: snapshot.nodes, commitments }),

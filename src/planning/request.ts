@@ -10,14 +10,17 @@ import { DUMP_COMMAND, missingPodsText } from '../kubernetes/warnings.ts';
 import { inDocumentOrder } from '../model/input/document-order.ts';
 import { optionsErrors } from '../model/input/options-errors.ts';
 import type { InputErrors } from '../model/input-error.ts';
+import { LIMITS } from '../model/limits.ts';
 import { nodeSelectorsOf } from '../model/options/node-choice.ts';
 import type { Options } from '../model/options.ts';
 import { type PlanRequest, readUnpriced } from '../model/read-request.ts';
+import { addMistakes } from '../model/request/refuse-mistakes.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { ErrorList } from '../model/values/error-list.ts';
 import type { PriceBook } from '../prices/format.ts';
-import { observeCluster, prepareCluster, type Settings } from './prepare.ts';
+import { noticeWarnings, observeCluster, prepareCluster, type Settings } from './prepare.ts';
 import { withPrices } from './reprice.ts';
+import { settledPrices } from './settled-prices.ts';
 import { type Permissions, withPermissions } from './solve-request.ts';
 
 /** How a cluster's objects are read. A run's journal stores these beside the prices. */
@@ -81,6 +84,24 @@ export function toCluster(
   sources: Sources,
   settings: RequestSettings,
 ): (ClusterSnapshot & PlanRequest) | InputErrors {
+  const { cluster } = sources;
+  const nodes = 'snapshot' in cluster ? cluster.snapshot : 'live' in cluster ? cluster.live : cluster.list;
+  const { books, notices, doubts } = settledPrices(sources, nodes);
+  if (doubts.length > 0 && (!('live' in cluster) || cluster.refusesMistakes))
+    return inDocumentOrder({ prices: '', catalog: '' }, '', [addMistakes(new ErrorList(), doubts)]);
+  const said = [...notices, ...doubts.map(({ path, message }) => `${path[0]}: ${message}`)];
+  const settled = { ...sources, ...books };
+  if (!('snapshot' in cluster))
+    return convert({ ...settled, notices: [...(sources.notices ?? []), ...said] }, settings);
+  return convert({ ...settled, cluster: { snapshot: withNotices(cluster.snapshot, said) } }, settings);
+}
+
+function withNotices(snapshot: Snapshot, notices: readonly string[]): Snapshot {
+  const warnings = [...(snapshot.warnings ?? []), ...noticeWarnings(notices)].slice(0, LIMITS.warnings);
+  return notices.length > 0 ? { ...snapshot, warnings } : snapshot;
+}
+
+function convert(sources: Sources, settings: RequestSettings): (ClusterSnapshot & PlanRequest) | InputErrors {
   const { cluster, catalog, manifests, notices = [] } = sources;
   const options = { ...settings.options, ...(manifests && { makeRoom: true }) };
   const inOptions = optionsErrors(settings.options ?? {}, ['options']);
@@ -119,10 +140,11 @@ export function toCluster(
 export function toObservedCluster(
   objects: { items: readonly unknown[] },
   addOns: readonly JsonRecord[],
-  settings: Given & ConversionSettings,
+  settings: Given & PriceBook & ConversionSettings,
 ): ClusterSnapshot | InputErrors {
   const errors = new ErrorList();
-  const cluster = observeCluster(objects, addOns, settings, errors);
+  const { prices } = settledPrices({ prices: settings }, objects).books;
+  const cluster = observeCluster(objects, addOns, { ...settings, ...prices }, errors);
   return errors.total === 0 ? cluster : inDocumentOrder({ objects }, '', [errors]);
 }
 

@@ -16,8 +16,8 @@ export const LOWEST_REGION_RATE = '0.02';
 /** Units of a currency per USD, as rough as the rates themselves. */
 // biome-ignore format: a table
 const PER_DOLLAR: Readonly<Record<string, number>> = {
-  USD: 1, EUR: 1, GBP: 1, CHF: 1, CAD: 1, AUD: 1, SGD: 1, NZD: 2, AED: 4, ILS: 4, MYR: 4, PLN: 4, SAR: 4,
-  BRL: 5, RON: 5, CNY: 7, DKK: 7, HKD: 8, NOK: 10, SEK: 10, MXN: 20, ZAR: 20, CZK: 20, TWD: 30, THB: 35,
+  USD: 1, EUR: 0.88, GBP: 0.76, CHF: 0.82, CAD: 1.4, AUD: 1.5, SGD: 1.3, NZD: 1.7, AED: 3.7, ILS: 3.4, MYR: 4.2,
+  PLN: 3.7, SAR: 3.75, BRL: 5.5, RON: 4.5, CNY: 7, DKK: 6.5, HKD: 8, NOK: 10, SEK: 10, MXN: 20, ZAR: 20, CZK: 20, TWD: 30, THB: 35,
   TRY: 40, UAH: 40, PHP: 60, INR: 90, RUB: 90, JPY: 150, HUF: 350, CLP: 950, KRW: 1400, COP: 4000,
   IDR: 16_000, VND: 25_000,
 };
@@ -25,7 +25,7 @@ const PER_DOLLAR: Readonly<Record<string, number>> = {
 /** @returns undefined for a currency without a known exchange rate */
 export function fromDollars(amount: string, currency: string): string | undefined {
   const rate = PER_DOLLAR[currency];
-  return rate === undefined ? undefined : formatMoney(money(amount) * BigInt(rate));
+  return rate === undefined ? undefined : formatMoney((money(amount) * money(rate)) / money(1));
 }
 
 /** Azure's regions by continent. Those of Asia, Oceania, the Middle East and Africa match none. */

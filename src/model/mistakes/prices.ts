@@ -1,34 +1,40 @@
 /** Prices and commitments in another unit or scope than their fields have. */
 import { canonicalCommitment } from '../bill/canonical.ts';
 import { coverageOf, instanceOf } from '../bill/coverage.ts';
+import { timesUsual, usualPrice } from '../bill/usual-price.ts';
 import { formatMoney, money } from '../decimal.ts';
-import { resourceUnits } from '../quantity.ts';
 import type { Commitment } from '../snapshot/bill.ts';
 import { labelOf } from '../snapshot/instances.ts';
-import { DEFAULT_CURRENCY, type Node, type Snapshot } from '../snapshot.ts';
-import { LIKE_DOLLARS } from '../values/currencies.ts';
+import { DEFAULT_CURRENCY, type Snapshot } from '../snapshot.ts';
 import type { Mistake } from './mistake.ts';
 
-/** In dollars, an hour of one vCPU costs far less, and a month of one more. */
-const MONTHLY_PER_CPU = 8;
-/** No accelerator costs more per hour, and none less per month. */
-const MONTHLY_PER_DEVICE = 50;
+/** No hour of a node costs this many times the usual price, which is about 8 USD for each vCPU. A month does. */
+const MOST_TIMES_USUAL = 170;
+/** USD per GB. The clouds' dearest routes cost less than half of this, and one cent that is written as 1 costs more. */
+const MOST_PER_GB = 0.55;
 const OTHER_CURRENCY = 'For another currency, set "currency"; XXX stands for none';
 
-function isMonthly({ allocatable, pricePerHour }: Node): boolean {
-  const amountOf = (resource: string): number => Number(resourceUnits(resource, allocatable[resource] ?? 0));
-  const cpus = amountOf('cpu') / 1_000;
-  const devices = Object.keys(allocatable).filter((name) => /gpu|tpu|neuron|mig-/.test(name));
-  const allowed = devices.reduce((sum, name) => sum + MONTHLY_PER_DEVICE * amountOf(name), 0);
-  return cpus >= 1 && Number(pricePerHour) > MONTHLY_PER_CPU * cpus + allowed;
-}
-
+/** Only a price that is far too high is a mistake, because an owned machine may cost almost nothing. */
 export function monthlyPrices({ nodes, currency = DEFAULT_CURRENCY }: Snapshot): Mistake[] {
-  return (LIKE_DOLLARS.includes(currency) ? nodes : []).flatMap((node, n) =>
-    isMonthly(node)
+  return nodes.flatMap((node, n) =>
+    (timesUsual(node.pricePerHour, currency, usualPrice(node.allocatable)) ?? 0) > MOST_TIMES_USUAL
       ? {
           path: ['nodes', n, 'pricePerHour'],
           message: `Node ${node.name}: pricePerHour is ${node.pricePerHour} ${currency}. Is that the price of a month? Divide it by 730. ${OTHER_CURRENCY}`,
+        }
+      : [],
+  );
+}
+
+export function trafficInCents({
+  trafficPrices = [],
+  currency = DEFAULT_CURRENCY,
+}: Pick<Snapshot, 'trafficPrices' | 'currency'>): Mistake[] {
+  return trafficPrices.flatMap(({ from, to, pricePerGB, estimated }, i) =>
+    !estimated && (timesUsual(pricePerGB, currency, MOST_PER_GB) ?? 0) > 1
+      ? {
+          path: ['trafficPrices', i, 'pricePerGB'],
+          message: `Traffic from ${from} to ${to}: pricePerGB is ${pricePerGB} ${currency}. Is that in cents, or for a TB? ${OTHER_CURRENCY}`,
         }
       : [],
   );

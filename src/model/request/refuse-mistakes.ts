@@ -12,6 +12,7 @@ import {
   fractionalDiscounts,
   monthlyPrices,
   noCommitmentMatches,
+  trafficInCents,
 } from '../mistakes/prices.ts';
 import { headroomMistakes, sizeMistakes } from '../mistakes/sizes.ts';
 import { withOpenable } from '../options/openable.ts';
@@ -43,6 +44,7 @@ export function mistakesIn(
     : [
         ...sizeMistakes(snapshot),
         ...monthlyPrices(snapshot),
+        ...trafficInCents(snapshot),
         ...latencyMistakes(snapshot),
         ...fractionalDiscounts(snapshot),
         ...commitmentsOfSeveralClouds(snapshot),

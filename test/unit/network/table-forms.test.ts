@@ -3,10 +3,20 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { decode, fileText } from '../../../src/input/bytes.ts';
 import { parseDocument } from '../../../src/input/documents.ts';
-import { networkIn, type StatedNetwork } from '../../../src/network/stated-network.ts';
+import { ErrorList } from '../../../src/model/values/error-list.ts';
+import { networkIn, type StatedNetwork, withStatedNetwork } from '../../../src/network/stated-network.ts';
 import { parsePrices } from '../../../src/prices/parse.ts';
+import { settle } from '../../../src/prices/readings.ts';
 
-const prices = (text: string) => parsePrices(text, () => {});
+/** Without nodes, only the spelling decides. */
+function prices(text: string) {
+  const { book, doubt } = settle(
+    parsePrices(text, () => {}),
+    [],
+  );
+  if (doubt) throw new Error(doubt);
+  return book;
+}
 const monthly = (text: string) =>
   prices(text).prices?.map(({ pricePerHour }) => Math.round(Number(pricePerHour) * 73_000) / 100);
 const latencies = (text: string) =>
@@ -123,7 +133,7 @@ describe('the header of a price sheet', () => {
   });
 
   test('needs a period if every price could be that of a month', () => {
-    expect(() => prices('Instance type,Price\nm5.xlarge,140.16\ncx22,4.51')).toThrow('"Price per month"');
+    expect(() => prices('Instance type,Price\nown,140.16\ncx22,4.51')).toThrow('"Price per month"');
     const warnings: string[] = [];
     const read = parsePrices('Instance type,Price\nm5.xlarge,0.192\np3,3.06', (text) => warnings.push(text));
     expect([read.prices?.[1].pricePerHour, warnings]).toEqual(['3.06', []]);
@@ -148,9 +158,23 @@ describe('a latency table', () => {
     '#,from,to,ms\n#1,a,b,1.2\n',
     'from;to;µs\na;b;1.200,0\n',
     'from;to;ms\na;b;1.200\n',
+    'from,to,rtt (ms)\na,b,1.2 ms\n',
+    'from,to,rtt (ms)\na,b,1200 µs\n',
     'µs;a;b\na;;1 200\n',
     windows1252('from,to,ms,Erläuterung\na,b,1.2,groß\n'),
   ])('%j gives 1,200 µs', (text) => expect(latencies(text)).toEqual([1200]));
+
+  test('may spell a location in capitals', () => {
+    const nodes = ['oslo', 'bergen'].map((name) => ({ name: `${name}-1`, location: name, allocatable: {} }));
+    const network = networkIn('from,to,ms\nOSLO,Bergen,7') as StatedNetwork;
+    const { latency } = withStatedNetwork(
+      { nodes, workloads: [] },
+      network,
+      new ErrorList(),
+      () => undefined,
+    );
+    expect(latency?.pairs).toEqual([{ from: 'oslo', to: 'bergen', microseconds: 7000 }]);
+  });
 
   test('takes its decimal mark from a later row', () => {
     expect(latencies('from;to;µs\na;b;1.200\nb;a;980,4')).toEqual([1200, 980]);

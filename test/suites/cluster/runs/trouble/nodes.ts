@@ -37,7 +37,7 @@ export const LOST_NODES: readonly Trouble[] = [
     prepare: (api) =>
       api.post(
         '/api/v1/nodes',
-        nodeObject({ name: 'aside', pricePerHour: '9', allocatable: { cpu: '1', memory: '1Gi' } }),
+        nodeObject({ name: 'aside', pricePerHour: '7', allocatable: { cpu: '1', memory: '1Gi' } }),
       ),
     strike: async ({ api }) => {
       await failNode(api, 'aside');
