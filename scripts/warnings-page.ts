@@ -67,6 +67,8 @@ const INPUT: Meanings = {
   'no-bandwidth': 'The bandwidth of a link is unknown, and counts as unlimited.',
   'no-latency': 'A latency limit applies, but some latencies are unknown. No move may depend on them.',
   'no-price': 'A node has no price. Emptying it saves nothing, and no replica moves to it while it is empty.',
+  'unmatched-rule':
+    'A stored [compliance rule](../guides/deployments.md#keep-data-in-its-region) matches no workload, or no node is in its locations.',
   'no-replicas': 'No workload has a replica, so every node counts as empty.',
   'no-stress': 'Calls lack `stress`, so a bandwidth limit, a policy or `communicationPrice` cannot use them.',
   'skipped-file': 'A malformed file in a folder or archive was skipped.',

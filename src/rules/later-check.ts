@@ -121,9 +121,10 @@ function requestFor(
 ): CheckRequest {
   const mayCutOff = !plan.options || mayCrossBorders(plan.options);
   const known = withBordersOf(current, plan.solverVersion, plan.slots);
-  const { compliance: _, ...snapshot } = withCompliance(
+  const snapshot = withCompliance(
     underRules(withCrossings(known, plan.slots, mayCutOff), carried),
-    carried.rules?.compliance ?? [],
+    carried.rules?.compliance,
+    plan.options?.drain?.nodes,
   );
   const options = plan.options && {
     ...plan.options,

@@ -1,4 +1,5 @@
 /** Adds missed latency limits to the objective of `repair`. They rank below its other demands, and above all costs. */
+
 import { repairsLimits } from '../model/options/repair.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import type { MissedLimit } from '../model/problem/objective-terms.ts';
@@ -7,6 +8,7 @@ import { memoized } from '../model/values/memoized.ts';
 import { reachOf } from './auto/selection/reachable.ts';
 import { groupsOf } from './balance/faults.ts';
 import { missedLimits } from './missed-limits.ts';
+import { isAllReached } from './path-latency.ts';
 import { sum } from './sum.ts';
 
 export function withLimitRepair(problem: Problem, options: ResolvedOptions): Problem {
@@ -37,17 +39,20 @@ function meetableIn(problem: Problem): (limit: MissedLimit) => boolean {
     );
     return [...new Set(open)].filter((g) => !reach || (reach[group] >> g) & 1);
   });
-  return ({ workloads, limit, reach: kind }) => {
+  return ({ workloads, limit, hops }) => {
     const groups = workloads.map((w) => groupsOf(problem, w));
     if (groups.flat().every((group) => placesOf(group).length === 1)) return false;
     const mayReach = (caller: number, callee: number): boolean =>
       placesOf(caller).some((g) => placesOf(callee).some((h) => delay(g, h) >= 0 && delay(g, h) <= limit));
     return groups
       .slice(1)
-      .every((callees, hop) =>
-        groups[hop].every((caller) =>
-          callees[kind === 'all' ? 'every' : 'some']((callee) => mayReach(caller, callee)),
-        ),
+      .every(
+        (callees, hop) =>
+          !isAllReached({ hops }, hop) ||
+          hops[hop] === 'node-local' ||
+          groups[hop].every((caller) =>
+            callees[hops[hop] === 'all' ? 'every' : 'some']((callee) => mayReach(caller, callee)),
+          ),
       );
   };
 }

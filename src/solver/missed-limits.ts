@@ -10,23 +10,21 @@ import { EMPTY_SCHEDULE } from './schedule.ts';
 export function missedLimits(problem: Problem): MissedLimit[] {
   const limits = [
     ...statedLimits(problem).map(
-      ({ from, to, excess, limit, reach }): MissedLimit => ({
+      ({ from, to, excess, limit, hops }): MissedLimit => ({
         workloads: [from, to],
         limit,
-        reach,
+        hops,
         isMissed: (placed) => excess(placed) > 0,
       }),
     ),
     ...problem.paths.map(
-      ({ workloads, limit }): MissedLimit => ({
-        workloads,
-        limit,
-        reach: 'all',
+      (path): MissedLimit => ({
+        ...path,
         isMissed: (placed) =>
           pathExcess(
             problem,
-            limit,
-            workloads.map((w) => new Set(placed[w].keys())),
+            path,
+            path.workloads.map((w) => [...placed[w].keys()]),
           ) > 0,
       }),
     ),

@@ -1,4 +1,5 @@
-/** Where the connections of a call with a local route go, as kube-proxy sends them. */
+/** Where the connections of a call go. Local routes send them as kube-proxy does. */
+import type { CallRoute } from '../model/network/call-delay.ts';
 import type { LocalRoute } from '../model/network/routes.ts';
 import type { LoadLimit, LocalLimit } from '../model/problem/routing-form.ts';
 import type { Problem } from '../model/problem.ts';
@@ -29,6 +30,27 @@ export function forEachShare(
   }
   for (const [place, replicas] of callees)
     if (near === 0 || zoneOf?.[place] === zoneOf?.[caller]) visit(place, replicas, near || all);
+}
+
+/** The locations to which a caller's requests go. Of several nearest ones, a request may take any. */
+export function destinationsOf(
+  problem: Problem,
+  route: CallRoute,
+  caller: number,
+  callees: readonly number[],
+  zoneOf = problem.routing?.zoneOfLocation,
+): readonly number[] {
+  if (route === 'all') return callees;
+  if (route === 'nearest') {
+    const delays = callees.map((callee) => delayBetween(problem, caller, callee));
+    const least = Math.min(...delays);
+    return callees.filter((_, i) => delays[i] === least);
+  }
+  const reached: number[] = [];
+  forEachShare(route, caller, new Map(callees.map((place) => [place, 1])), zoneOf, (place) =>
+    reached.push(place),
+  );
+  return reached;
 }
 
 /** The latency between two locations, in microseconds. It is infinite where it is unknown. */

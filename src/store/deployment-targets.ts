@@ -1,4 +1,5 @@
 import { exists, type InferSelectModel, sql } from 'drizzle-orm';
+import type { ComplianceRule } from '../model/snapshot/compliance.ts';
 import { batchIf } from './batch-if.ts';
 import type { StoredDeploymentPlan } from './deployment-plans.ts';
 import { from, newestFirst, type Page } from './page.ts';
@@ -14,6 +15,11 @@ export function targetsOf(
   deployment: string,
 ): Promise<StoredTargets | undefined> {
   return selectOne(db, deploymentTargets, matching(deploymentTargets, { tenant, deployment }));
+}
+
+/** The compliance rules that bind every plan of the deployment, beside those of its snapshot. */
+export async function complianceOf(store: TenantStore, deployment: string): Promise<ComplianceRule[]> {
+  return JSON.parse((await targetsOf(store, deployment))?.targets ?? '{}').compliance ?? [];
 }
 
 /** Replaces the targets and keeps the observed state, so that new targets cannot skip a cool-down. */

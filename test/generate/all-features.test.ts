@@ -8,8 +8,7 @@ import { allFeatures } from './all-features.ts';
 
 /** Fields that the generator does not draw. A new field that changes plans belongs in the generator instead. */
 const LEFT_OUT: Record<string, string[]> = {
-  // The reader turns `compliance` into selectors and pins.
-  snapshot: ['compliance', 'currency', 'assumptions', 'warnings', 'facts', 'defaults', 'clusterId'],
+  snapshot: ['currency', 'assumptions', 'warnings', 'facts', 'defaults', 'clusterId'],
   node: ['currency', 'removable', 'removableReason'],
   workload: ['movableReason', 'pins', 'rescheduled', 'rolloutPods', 'maxReplicas'],
   replica: ['name', 'movableReason', 'pins', 'device'],

@@ -1,7 +1,9 @@
+import { withCompliance } from '../../src/model/compliance.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { Node, Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { withBill, withCommitments } from './bill.ts';
 import { withGroupLimit, withSpot } from './choices.ts';
+import { withComplianceRules } from './compliance.ts';
 import { drawnRestarts, withMembers } from './kind-rules.ts';
 import { largerSnapshot } from './larger-snapshot.ts';
 import { drawnReserve, mixedOptions, mixedSnapshot } from './mixed-request.ts';
@@ -17,10 +19,17 @@ export interface Request {
  * A request in which every feature may meet every other. Each is drawn by itself (probabilities in percent): pending pods
  * (75), for which the plan makes room (35) or keeps it; the reserve (35); a catalog (50), often with a limit; commitments (40), a quarter of
  * them with traffic prices; GPUs (40), half of them shared by card; restarts (30); a minimum saving (20); spot nodes (10);
- * and the rules and options of `mixedSnapshot` (35).
+ * compliance rules (8); and the rules and options of `mixedSnapshot` (35).
  * @param size `tiny` has at most five nodes, three replicas and two pending pods, which suits brute force
  */
 export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
+  const { snapshot, options } = unruled(seed, size);
+  if (seed % 12 !== 7) return { snapshot, options };
+  const drained = options.drain?.nodes ?? options.evacuate?.nodes;
+  return { snapshot: withCompliance(withComplianceRules(snapshot, seed), [], drained), options };
+}
+
+function unruled(seed: number, size: 'tiny' | 'larger'): Request {
   const draw = random(seed + 21_000_037);
   const inner = draw.int(0, 1_000_000);
   const base = size === 'tiny' ? crowded(draw) : largerSnapshot(inner);

@@ -4,7 +4,7 @@ import { withBandwidth } from './bandwidth.ts';
 import { drawnChoices } from './choices.ts';
 import { drawnRestarts, withKindRules } from './kind-rules.ts';
 import { withNodeRules } from './node-rules.ts';
-import { withPaths } from './paths.ts';
+import { withPaths, withRoutedHops } from './paths.ts';
 import { withPodRules } from './pod-rules.ts';
 import { PREFERENCE_PRICES, withPreferences } from './preferences.ts';
 import { withSpreadRules } from './spread-rules.ts';
@@ -14,7 +14,8 @@ import { COMMUNICATION_PRICES, withTraffic } from './traffic.ts';
 export function mixedSnapshot(snapshot: Snapshot, seed: number): Snapshot {
   const nodes = seed % 4 === 0 ? withNodeRules(snapshot, seed) : snapshot;
   const kinds = seed % 3 === 0 ? withKindRules(nodes, seed) : nodes;
-  const paths = seed % 8 > 4 ? withPaths(kinds, seed) : kinds;
+  const chained = seed % 8 > 4 ? withPaths(kinds, seed) : kinds;
+  const paths = seed % 8 > 5 ? withRoutedHops(chained, seed) : chained;
   const pods = seed % 2 === 0 ? withPodRules(paths, seed) : paths;
   if (seed % 5 === 1) return withSpreadRules(pods, seed);
   if (seed % 5 === 2) return withTraffic(pods, seed);

@@ -1,12 +1,12 @@
 /** Derives from a plan the limits within which the run may repair it. */
 
 import { moveLimit, repairAllowance } from '../../../src/approval/coverage.ts';
-import type { ComplianceRule } from '../../../src/model/compliance.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { goalOf } from '../../../src/model/options/goals.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
 import { mayCrossBorders } from '../../../src/model/request/open-borders.ts';
+import type { ComplianceRule } from '../../../src/model/snapshot/compliance.ts';
 import { occupiedNodes } from '../../../src/model/snapshot/placement.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
 import { countOfShare } from '../../../src/model/values/share.ts';

@@ -53,7 +53,7 @@ function beyondApproval(input: RepairInput, slots: readonly RunSlot[]): string[]
     moves.length > movesLeft && 'the limit on moves (--max-moves, --extra-moves) is reached',
     slots.length > slotsLeft && 'the limit on slots is reached',
     downtimeOf(slots) > restartsLeft && 'the limit on restarts (--max-downtime) is reached',
-    approval.compliance?.some((rule) => !allowsMoves(rule, snapshot, moves)) &&
+    approval.compliance?.some((rule) => !allowsMoves(rule, snapshot, moves, approval.required)) &&
       'a compliance rule forbids a move',
   ].filter((text) => typeof text === 'string');
 }

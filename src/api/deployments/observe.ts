@@ -3,7 +3,6 @@ import type { Context } from 'hono';
 import { deploymentRequest } from '../../jobs/deployment-request.ts';
 import { planDeployment } from '../../jobs/plan-deployment.ts';
 import { sha256 } from '../../model/canonical.ts';
-import { unknownToCompliance, withCompliance } from '../../model/compliance.ts';
 import { judgeServiceLevels, type Observation, type Watch } from '../../network/service-levels.ts';
 import { targetWarnings } from '../../network/target-warnings.ts';
 import { aimedSnapshot, type ObserverLimits } from '../../network/triggered-request.ts';
@@ -73,9 +72,7 @@ async function tryObserve(
     observer: limits,
     isFromAgent: isFromAgent(context),
   });
-  const { compliance = [] } = rules;
-  if ('errors' in request || unknownToCompliance(request.snapshot, compliance))
-    return { targets: shown(), outcome: 'options-unfit' };
+  if ('errors' in request) return { targets: shown(), outcome: 'options-unfit' };
   const [plan, job] = [drawId('dpl', service), drawId('job', service)];
   const due = misses.judge(request, rules.targets, judged.targets, plan);
   if (due.length === 0) {
@@ -88,11 +85,7 @@ async function tryObserve(
     rules.targets.map(({ name }) => name),
     limits.recentlyMoved,
   );
-  const asked = {
-    ...request,
-    snapshot:
-      compliance.length > 0 ? withCompliance(aimed, [...(aimed.compliance ?? []), ...compliance]) : aimed,
-  };
+  const asked = { ...request, snapshot: aimed };
   const made = { plan, job, createdAt, solverVersion: service.solverVersion };
   const warningsOf = targetWarnings(request);
   const explained = shown().map((target) => {

@@ -125,7 +125,7 @@ export const Judged = z
     outcome: z
       .enum(['kept', 'asked', 'cool-down', 'answered', 'options-unfit'])
       .describe(
-        '`kept`: no target was missed. `asked`: a plan was requested. `cool-down`: the last plan is too recent. `answered`: this snapshot was already planned, or every missed target has a `hold`. `options-unfit`: options or compliance rules refer to objects missing from the latest snapshot.',
+        '`kept`: no target was missed. `asked`: a plan was requested. `cool-down`: the last plan is too recent. `answered`: this snapshot was already planned, or every missed target has a `hold`. `options-unfit`: options refer to objects missing from the latest snapshot.',
       ),
     plan: z.string().optional().describe('ID of the triggered plan.'),
   })
@@ -136,7 +136,6 @@ export const EXAMPLE_TARGETS = {
     { name: 'compose-post', maxMicroseconds: 150_000 },
     { name: 'home-timeline', maxMicroseconds: 300_000, quantile: 0.99 },
   ],
-  compliance: [{ matchLabels: { data: 'personal' }, locations: ['eu-west', 'eu-north'] }],
 };
 export const EXAMPLE_OBSERVATIONS = {
   observations: [{ name: 'compose-post', sumMicroseconds: 17_000_000, count: 100 }],

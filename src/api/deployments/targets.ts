@@ -1,8 +1,10 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
+import { lapseBreaking } from '../../approval/stored.ts';
 import { latestPlanRequest } from '../../jobs/plan-deployment.ts';
-import { unknownToCompliance } from '../../model/compliance.ts';
+import { isSameRule } from '../../model/compliance.ts';
+import { newRuleMistakes } from '../../model/request/refuse-mistakes.ts';
 import { NOTHING_YET } from '../../network/service-levels.ts';
-import { listDecisions, setTargets, targetsOf } from '../../store/deployment-targets.ts';
+import { complianceOf, listDecisions, setTargets, targetsOf } from '../../store/deployment-targets.ts';
 import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
@@ -65,6 +67,8 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       operationId: 'putTargets',
       scope: 'plan',
       summary: 'Set response time targets',
+      description:
+        'The compliance rules bind every plan of the deployment. A new rule is refused if it matches nothing, and ends the approvals of plans that break it.',
       request: { params: deploymentParams, body: jsonBody(Targets, EXAMPLE_TARGETS) },
       responses: { 204: { description: 'Saved.' } },
     },
@@ -74,14 +78,18 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       const targets = readInput(await readBody(context.req.raw), readTargets);
       const request = await latestPlanRequest(store, known, targets.options, {}, 'network');
       if ('errors' in request) throw misfit(request);
-      const unknown = unknownToCompliance(request.snapshot, targets.compliance ?? []);
-      if (unknown) throw misfit(unknown);
+      const { compliance = [] } = targets;
+      const stored = await complianceOf(store, known.deployment.id);
+      const unmatched = newRuleMistakes(request, compliance, stored);
+      if (unmatched) throw misfit(unmatched);
+      const added = compliance.filter((rule) => !stored.some((each) => isSameRule(each, rule)));
+      const lapses = await lapseBreaking(store, known, added, service.now());
       const row = {
         deployment: known.deployment.id,
         targets: JSON.stringify(targets),
         watch: JSON.stringify(NOTHING_YET),
       };
-      await writeAudited(context, service, known.deployment.name, setTargets(store, row));
+      await writeAudited(context, service, known.deployment.name, setTargets(store, row), ...lapses);
       return context.body(null, 204);
     },
   );
@@ -95,8 +103,7 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       operationId: 'observeDeployment',
       scope: 'plan',
       summary: 'Report response times',
-      description:
-        'A missed target triggers a plan that follows the compliance rules. The plan still needs approval.',
+      description: 'A missed target triggers a plan, which still needs approval.',
       request: { params: deploymentParams, body: jsonBody(Observations, EXAMPLE_OBSERVATIONS) },
       responses: { 200: jsonResponse('The status of each target.', Judged, EXAMPLE_JUDGED) },
     },

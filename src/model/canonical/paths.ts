@@ -10,9 +10,10 @@ export function pathName({ workloads }: LatencyPath): string {
 /** References written out, sorted by name. */
 export function canonicalPaths({ paths = [] }: { paths?: LatencyPath[] | undefined }): LatencyPath[] {
   return paths
-    .map(({ workloads, maxLatencyMicroseconds }) => ({
+    .map(({ workloads, maxLatencyMicroseconds, reach }) => ({
       workloads: workloads.map((ref) => refKey(ref)),
       maxLatencyMicroseconds,
+      ...(reach && { reach }),
     }))
     .sort((a, b) => byName(pathName(a), pathName(b)));
 }

@@ -1,3 +1,4 @@
+import { hopsOf } from '../network/call-delay.ts';
 import { routeUnder } from '../network/routes.ts';
 import { pendingParts } from '../replicas/owners.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -14,9 +15,10 @@ type Locations = (workload: string) => ReadonlySet<number>;
  * One that misses its limit today may stay as slow.
  */
 export function latePlaces(
-  { workloads, calls = [], paths = [] }: Snapshot,
+  snapshot: Snapshot,
   { deployment: indexed, replay, plan, options }: CheckContext,
 ): string[] {
+  const { workloads, calls = [], paths = [] } = snapshot;
   const { network } = indexed;
   const places = Map.groupBy(
     plan.room?.places.filter(({ surge }) => !surge) ?? [],
@@ -52,11 +54,17 @@ export function latePlaces(
     const latency = worst((isAwaited ? placed : end)(from), end(to));
     return latency > Math.max(limit, worst(today(from), today(to))) ? `${from} -> ${to}` : [];
   });
-  const latePaths = paths.flatMap(({ workloads: refs, maxLatencyMicroseconds: limit }) => {
-    const keys = refs.map((ref) => refKey(ref));
+  const routesAlong = hopsOf(snapshot);
+  const latePaths = paths.flatMap((path) => {
+    const limit = path.maxLatencyMicroseconds;
+    const keys = path.workloads.map((ref) => refKey(ref));
+    // Pending replicas start in any order, so a request may reach any replica of their workload.
+    const hops = routesAlong(path).map((route, hop) =>
+      stated.get(parts.get(keys[hop + 1]) ?? keys[hop + 1])?.pending ? 'all' : route,
+    );
     const worst = (steps: ReadonlySet<number>[]): number => {
       if (steps.some(({ size }) => size === 0)) return 0;
-      const { longest, isUnknown } = worstChains(network, steps, steps);
+      const { longest, isUnknown } = worstChains(network, hops, steps, steps);
       return isUnknown ? Number.POSITIVE_INFINITY : longest;
     };
     const isLate =

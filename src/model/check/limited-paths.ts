@@ -1,4 +1,5 @@
 import { pathName } from '../canonical/paths.ts';
+import { type CallRoute, hopsOf } from '../network/call-delay.ts';
 import { byName } from '../snapshot/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { refKey } from '../snapshot.ts';
@@ -10,6 +11,8 @@ import { type Chains, worstChains } from './worst-chain.ts';
 export interface LimitedPath {
   /** In the order of the path. */
   readonly workloads: readonly number[];
+  /** The route from each workload to the next. */
+  readonly hops: readonly CallRoute[];
   /** The limit d in microseconds. */
   readonly limit: number;
   /** How violations name it: `default/web -> default/cart -> default/db`. */
@@ -27,16 +30,19 @@ export function limitedPaths(
   workloadIndex: ReadonlyMap<string, number>,
   network: Network,
 ): LimitedPath[] {
+  const routesAlong = hopsOf(snapshot);
   return (snapshot.paths ?? [])
     .map((path) => {
       const steps = path.workloads.map((ref) => workloadIndex.get(refKey(ref)) as number);
       const starts = steps.map((w) => new Set(workloads[w].counts.map(({ node }) => network.of[node])));
+      const hops = routesAlong(path);
       return {
         workloads: steps,
+        hops,
         limit: path.maxLatencyMicroseconds,
         subject: pathName(path),
         starts,
-        atStart: worstChains(network, starts, starts),
+        atStart: worstChains(network, hops, starts, starts),
       };
     })
     .filter(({ starts }) => starts.every((places) => places.size > 0))

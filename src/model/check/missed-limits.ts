@@ -22,8 +22,8 @@ export function missedLimits(
       limit: call.limit,
       latency: call.limit + plainExcess(network, call, placesOf(call.from), placesOf(call.to)),
     })),
-    ...paths.map(({ workloads, limit, starts }) => {
-      const { longest, isUnknown } = worstChains(network, workloads.map(placesOf), starts);
+    ...paths.map(({ workloads, hops, limit, starts }) => {
+      const { longest, isUnknown } = worstChains(network, hops, workloads.map(placesOf), starts);
       return { workloads, limit, latency: isUnknown ? Number.POSITIVE_INFINITY : longest };
     }),
   ].filter(({ limit, latency }) => latency > limit);

@@ -21,10 +21,19 @@ export function pathLatency({
   if (paths.length === 0) return [];
   const places = new Places(indexed);
   const violations: Violation[] = [];
-  const checkSlot = (slot: number, moved: ReadonlySet<number>) => {
+  const checkSlot = (slot: number, moved: ReadonlySet<number>, before?: ByWorkload, during?: ByWorkload) => {
     for (const path of paths) {
       if (!path.workloads.some((workload) => moved.has(workload))) continue;
-      const excess = excessOf(indexed, path, places);
+      const after = path.workloads.map((workload) => places.of(workload));
+      // A hop that chooses among the replicas does so either before their moves or after them.
+      const earlier =
+        before &&
+        during &&
+        path.workloads.map(
+          (workload, step) =>
+            (step === 0 || path.hops[step - 1] === 'all' ? during : before).get(workload) ?? after[step],
+        );
+      const excess = excessOf(indexed, path, after, earlier);
       if (excess > 0) violations.push(pathViolation(slot, path.subject, excess));
     }
   };
@@ -33,21 +42,29 @@ export function pathLatency({
   for (const [index, { carried }] of replay.entries()) {
     const moved = new Set(carried.map(({ workload }) => workload));
     for (const workload of moved) ever.add(workload);
+    const current = (): ByWorkload | undefined =>
+      latencyIn === 'copies'
+        ? new Map(moved.values().map((workload) => [workload, places.of(workload)]))
+        : undefined;
+    const before = current();
     places.arrive(carried);
-    if (latencyIn === 'copies') checkSlot(index + 1, moved);
+    const during = current();
     places.leave(carried);
-    if (latencyIn === 'slots') checkSlot(index + 1, moved);
+    if (latencyIn !== 'end') checkSlot(index + 1, moved, before, during);
   }
   if (latencyIn === 'end') checkSlot(replay.length, ever);
   return violations;
 }
 
-function excessOf({ network }: IndexedSnapshot, path: LimitedPath, places: Places): number {
-  const chains = worstChains(
-    network,
-    path.workloads.map((workload) => places.of(workload)),
-    path.starts,
-  );
+type ByWorkload = ReadonlyMap<number, ReadonlySet<number>>;
+
+function excessOf(
+  { network }: IndexedSnapshot,
+  path: LimitedPath,
+  places: readonly ReadonlySet<number>[],
+  earlier?: readonly ReadonlySet<number>[],
+): number {
+  const chains = worstChains(network, path.hops, places, path.starts, earlier);
   if (chains.isNewUnknown) return Number.POSITIVE_INFINITY;
   return Math.max(0, chains.longest - Math.max(path.limit, path.atStart.longest));
 }

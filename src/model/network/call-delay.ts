@@ -1,4 +1,5 @@
 /** How long a workload waits for the network. A target's trigger and its plan share this measure. */
+import type { LatencyPath } from '../snapshot/paths.ts';
 import type { Call, Snapshot } from '../snapshot.ts';
 import { refKey } from '../snapshot.ts';
 import { callRoutes, type LocalRoute } from './routes.ts';
@@ -34,6 +35,21 @@ export function callsBelow({ calls = [] }: Snapshot): (workload: string) => Call
 export function routesOf(snapshot: Snapshot): (call: Call) => CallRoute {
   const localRoute = callRoutes(snapshot);
   return (call) => localRoute(call) ?? call.reach ?? 'all';
+}
+
+/** The route of each hop of a path. A hop without a call reaches all replicas. */
+export function hopsOf(snapshot: Snapshot): (path: LatencyPath) => CallRoute[] {
+  const routeOf = routesOf(snapshot);
+  const calls = snapshot.paths?.length ? (snapshot.calls ?? []) : [];
+  const routes = new Map(calls.map((call) => [`${refKey(call.from)} ${refKey(call.to)}`, routeOf(call)]));
+  return ({ workloads, reach }) =>
+    workloads
+      .slice(1)
+      .map((to, hop) => reach ?? routes.get(`${refKey(workloads[hop])} ${refKey(to)}`) ?? 'all');
+}
+
+export function hasRoutedPaths(snapshot: Snapshot): boolean {
+  return snapshot.paths?.flatMap(hopsOf(snapshot)).some((hop) => hop !== 'all') ?? false;
 }
 
 /** A latency floor is measured as the snapshot's latencies are. */

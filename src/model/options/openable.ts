@@ -4,6 +4,7 @@ import { LIMITS } from '../limits.ts';
 import { OpenablePool } from '../snapshot/node-groups.ts';
 import { byName } from '../snapshot/placement.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
+import { markerOf } from './compliance-scope.ts';
 
 export const Openable = z
   .array(OpenablePool)
@@ -74,12 +75,13 @@ export function withOpenable(
 ): Snapshot {
   if (!openable) return snapshot;
   const numbers = listedNumbers(openable, used);
+  const marked = markerOf(snapshot);
   const opened = openable.flatMap(({ name: pool, count: _, ...fields }, p) => {
     // V8 copies an object much faster if the copy gains no keys.
     const node = { ...fields, name: pool, billedWhenEmpty: false, location: fields.location };
     return numbers[p].map((index): Node => {
       const name = openedName(pool, index);
-      return { ...node, name, location: node.location ?? name };
+      return marked({ ...node, name, location: node.location ?? name });
     });
   });
   return { ...snapshot, nodes: [...snapshot.nodes, ...opened].sort((a, b) => byName(a.name, b.name)) };

@@ -1,4 +1,5 @@
 import { canonicalPaths } from '../canonical/paths.ts';
+import { hopsOf } from '../network/call-delay.ts';
 import { locationOf } from '../network/latency-table.ts';
 import { callRoutes } from '../network/routes.ts';
 import type { Problem } from '../problem.ts';
@@ -45,10 +46,12 @@ export function limitedPaths(
   snapshot: Snapshot,
   workloadIndex: ReadonlyMap<string, number>,
 ): Problem['paths'] {
+  const routesAlong = hopsOf(snapshot);
   return canonicalPaths(snapshot)
-    .map(({ workloads, maxLatencyMicroseconds: limit }) => ({
-      workloads: workloads.map((key) => workloadIndex.get(key) ?? -1),
-      limit,
+    .map((path) => ({
+      workloads: path.workloads.map((key) => workloadIndex.get(key) ?? -1),
+      hops: routesAlong(path),
+      limit: path.maxLatencyMicroseconds,
     }))
     .filter(({ workloads }) => !workloads.includes(-1));
 }

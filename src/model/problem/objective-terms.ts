@@ -1,3 +1,4 @@
+import type { CallRoute } from '../network/call-delay.ts';
 import type { Misplacing } from '../scheduling/misplaced.ts';
 import type { Topology } from './topologies.ts';
 
@@ -91,8 +92,8 @@ export interface MissedLimit {
   readonly workloads: readonly number[];
   /** Microseconds. */
   readonly limit: number;
-  /** Which callees must be within it. `local` stands for those of a local route. */
-  readonly reach: 'all' | 'nearest' | 'local';
+  /** The route from each workload to the next. For a single call, `nearest` also relaxes a local route. */
+  readonly hops: readonly CallRoute[];
   /** @param placed replicas by location, [workload] */
   isMissed(placed: readonly Map<number, number>[]): boolean;
 }

@@ -1,3 +1,4 @@
+import type { CallRoute } from '../network/call-delay.ts';
 import type { LocalRoute } from '../network/routes.ts';
 import type { PodFilter, Tally } from './reserve-form.ts';
 import type { Traffic } from './traffic.ts';
@@ -58,7 +59,7 @@ export interface RoomNetwork {
 export interface RoomLatency {
   readonly limits: readonly RoomLimit[];
   /** [location] */
-  readonly zones: readonly string[];
+  readonly zones: Int32Array;
 }
 
 /** The limit of a call or a path. */
@@ -70,6 +71,8 @@ export interface RoomLimit {
   readonly microseconds: number;
   /** How a caller chooses among the callees. Undefined if it reaches all. */
   readonly choice: LocalRoute | 'nearest' | undefined;
+  /** For a path, the route of each hop. One to a workload with pending replicas reaches all. */
+  readonly hops?: readonly CallRoute[];
 }
 
 /** Rule gpu-headroom, in natural units. */

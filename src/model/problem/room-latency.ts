@@ -1,3 +1,4 @@
+import { hopsOf } from '../network/call-delay.ts';
 import { routeUnder, zonesOfLocations } from '../network/routes.ts';
 import { byName } from '../snapshot/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -10,11 +11,12 @@ import type { PendingPods, Room, RoomLimit } from './room-form.ts';
  * @param parts the pending workloads that share the limits of a running one, by its key
  */
 export function roomLatency(
-  { nodes, workloads, calls = [], paths = [] }: Snapshot,
+  snapshot: Snapshot,
   running: readonly string[],
   pods: readonly PendingPods[],
   parts: ReadonlyMap<string, string> = new Map(),
 ): Pick<Room, 'latency'> {
+  const { nodes, workloads, calls = [], paths = [] } = snapshot;
   const ofRunning = new Map(running.map((key, template) => [key, template]));
   const ofPending = new Map(
     pods.filter(({ isSurge }) => !isSurge).map(({ name, template }) => [name, template]),
@@ -39,13 +41,23 @@ export function roomLatency(
     }));
     return [{ name: keys.join(' -> '), steps, microseconds, choice }];
   };
+  const waiting = new Set(workloads.filter(({ pending }) => pending).map(workloadKey));
+  const isWaiting = (ref: string): boolean => waiting.has(parts.get(refKey(ref)) ?? refKey(ref));
+  const routesAlong = hopsOf(snapshot);
   const limits = [
     ...calls.flatMap(({ from, to, maxLatencyMicroseconds: limit, reach }) =>
       limitOf([from, to], limit, reach === 'all' ? undefined : (reach ?? routes.get(refKey(to)))),
     ),
-    ...paths.flatMap((path) => limitOf(path.workloads, path.maxLatencyMicroseconds)),
+    ...paths.flatMap((path) => {
+      const hops = routesAlong(path).map((route, hop) =>
+        isWaiting(path.workloads[hop + 1]) ? 'all' : route,
+      );
+      return limitOf(path.workloads, path.maxLatencyMicroseconds).map((limit) => ({ ...limit, hops }));
+    }),
   ].sort((a, b) => byName(a.name, b.name));
   if (limits.length === 0) return {};
   const zones = zonesOfLocations(nodes);
-  return { latency: { limits, zones: locationsOf(nodes).names.map((name) => zones.get(name) as string) } };
+  const names = locationsOf(nodes).names.map((name) => zones.get(name));
+  const numbers = new Map(names.map((name, location) => [name, location]));
+  return { latency: { limits, zones: Int32Array.from(names, (name) => numbers.get(name) as number) } };
 }

@@ -13,8 +13,12 @@ export const LatencyPath = z
         'The workloads in order, from the first caller to the last callee. They need not be in `calls`.',
       ),
     maxLatencyMicroseconds: Microseconds.describe(
-      'Limit on the total latency along the path through any replicas, measured as in `latency`.',
+      'Limit on the total latency of any request along the path, measured as in `latency`.',
     ),
+    reach: z
+      .literal('all')
+      .optional()
+      .describe('`all`: each hop reaches every replica. Default: each hop goes where its call goes.'),
   })
   .meta({ id: 'LatencyPath' });
 export type LatencyPath = z.infer<typeof LatencyPath>;

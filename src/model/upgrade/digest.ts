@@ -25,6 +25,7 @@ function inEarlierForm({ clusterId: _, facts: __, warnings = [], ...snapshot }: 
       .map(({ code, subject, message }) => ({ code, subject, message })),
     nodes: snapshot.nodes.map((node) => ({ ...node, removableReason: undefined })),
     workloads: snapshot.workloads.map(withoutPinCodes),
+    paths: snapshot.paths?.map(({ reach: ___, ...path }) => path),
   };
 }
 

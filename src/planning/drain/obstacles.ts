@@ -2,6 +2,7 @@
 
 import { type DrainTrial, tryDrain } from '../../model/advice/drain-trial.ts';
 import { checkPlan } from '../../model/check/index.ts';
+import { withCompliance, withoutCompliance } from '../../model/compliance.ts';
 import { withoutPlaceholders } from '../../model/options/placeholders.ts';
 import { type Options, resolveOptions } from '../../model/options.ts';
 import type { Move, Plan } from '../../model/plan.ts';
@@ -20,7 +21,7 @@ import { heldPods } from './held-pods.ts';
 import { podOfMove, withFreePods, withoutReplicas } from './pods.ts';
 
 export interface Obstacle extends Pick<Risk, 'flags' | 'options'> {
-  /** A pin's code, a rule, `recreate`, `excluded`, `node-broken`, `room` or `unknown`. */
+  /** A pin's code, a rule, `recreate`, `excluded`, `compliance`, `node-broken`, `room` or `unknown`. */
   readonly cause: string;
   /** Pods as `namespace/name`, or the rule's subjects. */
   readonly subjects: string[];
@@ -35,44 +36,48 @@ type Naming = (pods: readonly string[]) => string;
 const RELAX = 'relax that rule in the pod template';
 
 /** The rules that can leave a pod no node although there is room, each with a workload that is free of it. */
-const PLACEMENT_RULES: readonly { cause: Rule; advice: string; without: (workload: Workload) => Workload }[] =
-  [
-    {
-      cause: 'spot-allowed',
-      advice: 'allow spot nodes with the annotation restow.dev/spot: "true"',
-      without: (workload) => ({ ...workload, spot: {} }),
-    },
-    {
-      cause: 'topology-spread',
-      advice: RELAX,
-      without: (workload) => ({ ...workload, topologySpreadConstraints: [] }),
-    },
-    {
-      cause: 'pod-anti-affinity',
-      advice: RELAX,
-      without: (workload) => ({
-        ...workload,
-        affinity: { ...workload.affinity, podAntiAffinity: undefined },
-      }),
-    },
-    {
-      cause: 'node-affinity',
-      advice: 'release the hold on its locations',
-      without: (workload) =>
-        isHeld(workload)
-          ? { ...workload, affinity: { ...workload.affinity, nodeAffinity: undefined } }
-          : workload,
-    },
-    {
-      cause: 'node-affinity',
-      advice: 'relax its node selector or that of its volume',
-      without: (workload) => ({
-        ...workload,
-        nodeSelector: {},
-        affinity: { ...workload.affinity, nodeAffinity: undefined },
-      }),
-    },
-  ];
+const PLACEMENT_RULES: readonly {
+  cause: Rule | 'compliance';
+  advice: string;
+  without: (workload: Workload) => Workload;
+}[] = [
+  { cause: 'compliance', advice: 'add a location to the compliance rule', without: withoutCompliance },
+  {
+    cause: 'spot-allowed',
+    advice: 'allow spot nodes with the annotation restow.dev/spot: "true"',
+    without: (workload) => ({ ...workload, spot: {} }),
+  },
+  {
+    cause: 'topology-spread',
+    advice: RELAX,
+    without: (workload) => ({ ...workload, topologySpreadConstraints: [] }),
+  },
+  {
+    cause: 'pod-anti-affinity',
+    advice: RELAX,
+    without: (workload) => ({
+      ...workload,
+      affinity: { ...workload.affinity, podAntiAffinity: undefined },
+    }),
+  },
+  {
+    cause: 'node-affinity',
+    advice: 'release the hold on its locations',
+    without: (workload) =>
+      isHeld(workload)
+        ? { ...workload, affinity: { ...workload.affinity, nodeAffinity: undefined } }
+        : workload,
+  },
+  {
+    cause: 'node-affinity',
+    advice: 'relax its node selector or that of its volume',
+    without: (workload) => ({
+      ...workload,
+      nodeSelector: {},
+      affinity: { ...workload.affinity, nodeAffinity: undefined },
+    }),
+  },
+];
 
 /** The rules that can forbid a move while it lasts, although they allow its outcome. */
 const OF_TRANSITION: readonly Rule[] = [
@@ -93,7 +98,8 @@ export function obstaclesOf(
 ): Obstacle[] {
   const nodes = undrainedNodes(plan);
   if (nodes.length === 0) return [];
-  const given = withoutPlaceholders(request.snapshot, plan.options.ignorePriorityBelow);
+  const ruled = withCompliance(request.snapshot, [], plan.options.drain?.nodes);
+  const given = withoutPlaceholders(ruled, plan.options.ignorePriorityBelow);
   const held = heldPods(given, plan.options, nodes);
   const ofPods = Array.from(
     Map.groupBy(held, ({ why, remedy }) => `${why} ${remedy?.flags}`).values(),

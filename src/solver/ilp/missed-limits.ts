@@ -13,7 +13,7 @@ export function missedLimitsPrice(draft: Draft): Sum {
   if (!problem.limitRepair) return penalty;
   const population = new Population(draft, false);
   for (const limit of problem.limitRepair.limits) {
-    const breaches = (limit.reach === 'all' ? lateChains : lateCallers)(draft, population, limit);
+    const breaches = (limit.hops.join() === 'nearest' ? lateCallers : lateChains)(draft, population, limit);
     if (breaches.length === 0) continue;
     const column = program.column(1);
     for (const breach of breaches) program.indicate(breach, 1, column);

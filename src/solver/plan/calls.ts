@@ -19,7 +19,7 @@ export function callsKept(problem: Problem, schedule: Schedule): Plan['calls'] {
   return { limited: limits.length, keptBefore: kept(EMPTY_SCHEDULE), keptAfter: kept(schedule) };
 }
 
-export interface StatedLimit extends Pick<MissedLimit, 'limit' | 'reach'> {
+export interface StatedLimit extends Pick<MissedLimit, 'limit' | 'hops'> {
   readonly from: number;
   readonly to: number;
   /** As in `plainExcesses`. @param placed replicas per location, [workload] */
@@ -36,7 +36,7 @@ export function statedLimits(problem: Problem): StatedLimit[] {
         from: callFrom[call],
         to: callTo[call],
         limit: problem.callLimit[call],
-        reach: problem.callNearest[call] ? 'nearest' : 'all',
+        hops: [problem.callNearest[call] ? 'nearest' : 'all'],
         excess: (placed) => plainExcess(problem, call, placed),
       }),
     );
@@ -45,7 +45,7 @@ export function statedLimits(problem: Problem): StatedLimit[] {
     .map(
       (call): StatedLimit => ({
         ...call,
-        reach: 'local',
+        hops: ['nearest'],
         excess: (placed) =>
           Math.max(0, latenessOf(problem, call, placed[call.from], placed[call.to]).worst - call.limit),
       }),

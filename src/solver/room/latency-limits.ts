@@ -1,20 +1,20 @@
+import type { CallRoute } from '../../model/network/call-delay.ts';
 import type { Room, RoomLimit } from '../../model/problem/room-form.ts';
 import type { Problem } from '../../model/problem.ts';
-import { delayBetween } from '../routing.ts';
+import { delayBetween, destinationsOf } from '../routing.ts';
 
 /**
  * The latency limits of pending pods, for the replicas and places of a layout.
  *
  * A *template* is the index of a set of equal pods: a workload's running replicas, or its pending ones. A limit has one
  * *step* for each workload on its call or path. Its *choice* is the routing by which a caller picks among the callees,
- * such as the nearest. A limit with a choice has two steps, caller and callee. Without one, any pod may call any in the
- * next step.
+ * such as the nearest. A limit with a choice has two steps, caller and callee. A path has a route for each *hop*.
  */
 export class LatencyLimits {
   /** The pairs of locations that were looked up. */
   lookups = 0;
   readonly #problem: Problem;
-  readonly #zones: readonly string[];
+  readonly #zones: Int32Array | undefined;
   readonly #limitsOf = new Map<number, RoomLimit[]>();
   /** Pods by location, without zeros, by template. */
   readonly #counts = new Map<number, Map<number, number>>();
@@ -24,7 +24,7 @@ export class LatencyLimits {
   readonly #allowed = new Map<RoomLimit, number>();
 
   constructor(problem: Problem, { latency, pending }: Room) {
-    const { limits = [], zones = [] } = latency ?? {};
+    const { limits = [], zones } = latency ?? {};
     this.#problem = problem;
     this.#zones = zones;
     this.#waiting = new Map(pending.map(({ template, count }) => [template, count]));
@@ -94,29 +94,29 @@ export class LatencyLimits {
   }
 
   /** A step without a pod adds nothing, so the result for a partly placed path is a lower bound. */
-  #longest({ choice }: RoomLimit, steps: readonly number[][]): number {
+  #longest({ choice, hops = [] }: RoomLimit, steps: readonly number[][]): number {
     if (choice)
       return steps[1].length === 0
         ? 0
         : Math.max(0, ...steps[0].map((at) => this.#toChosen(choice, at, steps[1])));
-    let [longest, sums]: [number, number[]] = [0, []];
+    let longest = 0;
+    let sums = new Map<number, number>();
     for (const [step, locations] of steps.entries()) {
-      const previous = steps[step - 1] ?? [];
-      sums = locations.map((to) =>
-        previous.reduce((most, from, i) => Math.max(most, sums[i] + this.delay(from, to)), longest),
-      );
-      longest = Math.max(longest, ...sums);
+      const route = hops[step - 1] ?? 'all';
+      const next = new Map(route === 'all' ? locations.map((to) => [to, longest]) : []);
+      for (const [from, sum] of sums)
+        for (const to of destinationsOf(this.#problem, route, from, locations, this.#zones))
+          next.set(to, Math.max(next.get(to) ?? 0, sum + this.delay(from, to)));
+      sums = next;
+      longest = Math.max(longest, ...sums.values());
     }
     return longest;
   }
 
   /** The longest delay from a caller's location to a callee that the routing may pick. */
-  #toChosen(choice: RoomLimit['choice'], caller: number, callees: readonly number[]): number {
-    const delayTo = (callee: number): number => this.delay(caller, callee);
-    if (choice === 'nearest') return Math.min(...callees.map(delayTo));
-    if (choice === 'node-local' || (choice === 'same-node' && callees.includes(caller)))
-      return delayTo(caller);
-    const inZone = callees.filter((callee) => this.#zones[callee] === this.#zones[caller]);
-    return Math.max(...(inZone.length > 0 ? inZone : callees).map(delayTo));
+  #toChosen(choice: CallRoute, caller: number, callees: readonly number[]): number {
+    const reached = destinationsOf(this.#problem, choice, caller, callees, this.#zones);
+    if (choice === 'nearest') this.lookups += callees.length - reached.length;
+    return Math.max(...reached.map((callee) => this.delay(caller, callee)));
   }
 }

@@ -10,11 +10,14 @@ export class PathCounts extends PlaceCounts {
       (rule): PlaceRule => ({
         workloads: rule.workloads,
         holds: (after, before) => {
-          const placesOf = (workload: number): Iterable<number> =>
-            problem.latencyIn === 'copies'
-              ? new Set([...before(workload).keys(), ...after(workload).keys()])
-              : after(workload).keys();
-          return pathHolds(problem, rule, rule.workloads.map(placesOf));
+          const stepsBy = (placed: typeof after): number[][] =>
+            rule.workloads.map((workload) => [...placed(workload).keys()]);
+          return pathHolds(
+            problem,
+            rule,
+            stepsBy(after),
+            problem.latencyIn === 'copies' ? stepsBy(before) : undefined,
+          );
         },
       }),
     );

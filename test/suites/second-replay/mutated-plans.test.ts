@@ -10,7 +10,7 @@ import { drawnChoices, drawnTypes, withGroupLimit, withSpot } from '../../genera
 import { drawnRestarts, withKindRules } from '../../generate/kind-rules.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { withNodeRules } from '../../generate/node-rules.ts';
-import { withPaths } from '../../generate/paths.ts';
+import { routedPathSnapshot, withPaths, withRoutedHops } from '../../generate/paths.ts';
 import { withPodRules } from '../../generate/pod-rules.ts';
 import { PREFERENCE_PRICES, withPreferences } from '../../generate/preferences.ts';
 import { type Random, random } from '../../generate/random.ts';
@@ -38,7 +38,8 @@ interface Case extends Subject {
  */
 function question(seed: number): { draw: Random; snapshot: Snapshot; options: Options } {
   const draw = random(seed + 1_000_003);
-  const plain = isLarger(seed) ? largerSnapshot(seed) : tinySnapshot(seed);
+  const small = seed % 20 === 2 ? routedPathSnapshot(seed) : tinySnapshot(seed);
+  const plain = isLarger(seed) ? largerSnapshot(seed) : small;
   const ruled = seed % 4 === 3 ? withNodeRules(plain, seed) : plain;
   const hasKinds = seed % 7 < 3;
   const isDatabase = !hasKinds && seed % 11 < 2;
@@ -49,7 +50,8 @@ function question(seed: number): { draw: Random; snapshot: Snapshot; options: Op
   const isPreferring = seed % 6 === 1;
   const preferring = isPreferring ? withPreferences(spot, seed) : spot;
   const busy = seed % 4 === 1 ? withTraffic(preferring, seed) : preferring;
-  const linked = seed % 4 === 3 ? withPaths(busy, seed) : busy;
+  const chained = seed % 4 === 3 ? withPaths(busy, seed) : busy;
+  const linked = seed % 4 === 3 && seed % 5 < 3 ? withRoutedHops(chained, seed) : chained;
   const hasBandwidth = seed % 5 === 4;
   const snapshot = hasBandwidth ? withBandwidth(linked, seed) : linked;
   const latencyIn = draw.pick(['end', 'slots', 'copies'] as const);
@@ -226,7 +228,9 @@ describe('the checker and the second replay agree', { timeout: 600_000 }, () => 
       const claims = new Map(draw.shuffled(claimsOf(plan)).map((claim) => [claim.kind, claim]));
       for (const claim of claims.values()) {
         const wrong = { options, plan: withValue(plan, claim.path, another(claim)) };
-        expect(rulesAndSlots(agreed(claim.kind, snapshot, wrong))).toEqual(new Set([brokenBy(claim)]));
+        expect(rulesAndSlots(agreed(claim.kind, snapshot, wrong)), claim.kind).toEqual(
+          new Set([brokenBy(claim)]),
+        );
         count(changed, claim.kind);
         const text = rewritten(claim);
         if (text === undefined) continue;

@@ -6,7 +6,7 @@ import { type ScheduleRow, toSchedule } from '../../../src/solver/schedule.ts';
 import { isFeasible } from '../../../src/solver/state/feasibility.ts';
 import { withBandwidth } from '../../generate/bandwidth.ts';
 import { withKindRules } from '../../generate/kind-rules.ts';
-import { withPaths } from '../../generate/paths.ts';
+import { routedPathSnapshot, withPaths, withRoutedHops } from '../../generate/paths.ts';
 import { withPodRules } from '../../generate/pod-rules.ts';
 import { random } from '../../generate/random.ts';
 import { withSpreadRules } from '../../generate/spread-rules.ts';
@@ -14,13 +14,15 @@ import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
 import { withTraffic } from '../../generate/traffic.ts';
 import { violationsOf } from './checked-schedule.ts';
 
-const SEEDS = process.env['RESTOW_LONG'] ? 3000 : 150;
+const SEEDS = process.env['RESTOW_LONG'] ? 4200 : 210;
 const VARIANTS = [
   (seed: number) => tinySnapshot(seed),
   (seed: number) => withPaths(tinySnapshot(seed), seed),
   (seed: number) => withBandwidth(withTraffic(tinySnapshot(seed), seed), seed),
   (seed: number) => withKindRules(withPodRules(tinySnapshot(seed), seed), seed),
   (seed: number) => withSpreadRules(tinySnapshot(seed), seed),
+  routedPathSnapshot,
+  (seed: number) => withRoutedHops(withPaths(tinySnapshot(seed), seed), seed),
 ];
 
 test('isFeasible agrees with the checker on random schedules', () => {

@@ -10,7 +10,7 @@ import { withLimitRepair } from '../../../src/solver/limit-repair.ts';
 import { type ScheduleRow, toSchedule } from '../../../src/solver/schedule.ts';
 import { withBreaches } from '../../generate/breaches.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
-import { withPaths } from '../../generate/paths.ts';
+import { routedPathSnapshot, withPaths } from '../../generate/paths.ts';
 import { type Random, random } from '../../generate/random.ts';
 import { instance } from './brute-force-compare.ts';
 import { violationsOf } from './checked-schedule.ts';
@@ -100,11 +100,18 @@ describe('the rows of the program', () => {
     expect(differences).toEqual([]);
   });
 
+  test('do so under limits on paths whose hops are routed', () => {
+    const draw = random(5);
+    for (let i = 0; i < 100 * FACTOR; i++)
+      compare(`routed ${i}`, routedPathSnapshot(i), optionsOf(i), 10, draw);
+    expect(differences).toEqual([]);
+  });
+
   test('price what a repair leaves as the objective does', () => {
     const draw = random(4);
     let unrepaired = 0;
     for (let i = 0; i < 100 * FACTOR; i++) {
-      const snapshot = withBreaches(withPaths(instance(i), i), i);
+      const snapshot = withBreaches(i % 4 === 3 ? routedPathSnapshot(i) : withPaths(instance(i), i), i);
       const options = resolveOptions(snapshot, {
         ...optionsOf(i),
         repair: true,

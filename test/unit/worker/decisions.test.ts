@@ -2,6 +2,8 @@ import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import snapshot from '../../../examples/hand/snapshot.json';
 import { applyPlan } from '../../../src/model/apply-plan.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import { PERSONAL, personalData } from '../../generate/personal-data.ts';
 import { slowZoneSnapshot } from '../../generate/slow-zone.ts';
 import { endJobs } from './end-jobs.ts';
 import { startApp } from './start-app.ts';
@@ -97,7 +99,7 @@ test('new targets cannot skip a cool-down, and options are validated', async () 
   expect(misfit).toMatchObject({ status: 422, body: { errors: [{ pointer: '/options/keep/nodes/0' }] } });
 });
 
-test('a compliance rule for an unknown workload is refused, and blocks plans once its workload is gone', async () => {
+test('a compliance rule for an unknown workload is refused, and only warns once its workload is gone', async () => {
   await start({ compliance: [{ workloads: ['A'] }] });
   const rules = { targets: [], compliance: [{ locations: [] }, { workloads: ['A', 'shop/A'] }] };
   expect(await ask('PUT', '/targets', rules)).toMatchObject({
@@ -106,8 +108,58 @@ test('a compliance rule for an unknown workload is refused, and blocks plans onc
   });
   const renamed = snapshot.workloads.map((each) => (each.name === 'A' ? { ...each, name: 'A2' } : each));
   await ask('PUT', '/snapshot', { ...snapshot, workloads: renamed });
-  expect(await observe(170_000)).toMatchObject({ outcome: 'options-unfit' });
-  expect((await ask('GET', '/decisions')).body.items).toEqual([]);
+  const { plan } = await observe(170_000);
+  await endJobs();
+  expect((await ask('GET', `/plans/${plan}`)).body.plan.warnings).toContainEqual(
+    expect.objectContaining({ cause: 'unmatched-rule' }),
+  );
+  expect((await ask('PUT', '/targets', { targets: [], compliance: [{ workloads: ['A'] }] })).status).toBe(
+    204,
+  );
+});
+
+const IN_FRANKFURT = [{ ...PERSONAL, locations: ['eu-central-1'] }];
+
+async function requestPlan(): Promise<{ id: string; plan: Plan }> {
+  clock.now++;
+  const { id } = (await ask('POST', '/plans', {})).body;
+  await endJobs();
+  return (await ask('GET', `/plans/${id}`)).body;
+}
+
+test('the compliance rules bind a plan that no target has triggered', async () => {
+  await ask('PUT', '/snapshot', personalData());
+  await ask('PUT', '/targets', { targets: [], compliance: IN_FRANKFURT });
+  const { id, plan } = await requestPlan();
+  expect(plan).toMatchObject({ bill: { whole: { saved: '0.76' } }, rules: { compliance: IN_FRANKFURT } });
+  expect((await ask('POST', `/plans/${id}/approve`, {})).status).toBe(200);
+});
+
+test.each([true, false])(
+  'a new rule stops an earlier plan that breaks it (approved: %s)',
+  async (isApproved) => {
+    await ask('PUT', '/snapshot', personalData());
+    const { id, plan } = await requestPlan();
+    expect(plan.bill.whole.saved).toBe('0.92');
+    if (isApproved) await ask('POST', `/plans/${id}/approve`, {});
+    await ask('PUT', '/targets', { targets: [], compliance: [{ workloads: ['batch'] }] });
+    expect((await ask('GET', `/plans/${id}`)).body.state).toBe(isApproved ? 'approved' : 'proposed');
+    await ask('PUT', '/targets', { targets: [], compliance: IN_FRANKFURT });
+    expect((await ask('GET', `/plans/${id}`)).body.state).not.toBe('approved');
+    expect((await ask('POST', `/plans/${id}/approve`, {})).status).toBe(409);
+  },
+);
+
+test("a snapshot's own rule that matches nothing is refused, unless the latest snapshot has it", async () => {
+  const ruled = personalData(IN_FRANKFURT);
+  const idle = { ...ruled, workloads: ruled.workloads.slice(2) };
+  const refusal = { status: 422, body: { errors: [{ pointer: '/compliance/0/matchLabels' }] } };
+  expect(await ask('PUT', '/snapshot', idle)).toMatchObject(refusal);
+  await ask('PUT', '/snapshot', ruled);
+  expect((await ask('PUT', '/snapshot', idle)).status).toBe(200);
+  expect((await requestPlan()).plan.warnings).toContainEqual(
+    expect.objectContaining({ cause: 'unmatched-rule' }),
+  );
 });
 
 const CALLS = {

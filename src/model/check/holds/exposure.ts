@@ -54,20 +54,27 @@ export function exposedLimits(drift: Drift, within: Placement): ExposedLimit[] {
       },
     ];
   });
-  const ofPaths = paths.flatMap(({ workloads, limit, starts }): ExposedLimit[] => {
-    const isMet = (placed: Placement): boolean => {
+  const ofPaths = paths.flatMap(({ workloads, hops, limit, starts }): ExposedLimit[] => {
+    const isMet = (placed: Placement, routes: typeof hops): boolean => {
       const { longest, isUnknown } = worstChains(
         network,
+        routes,
         workloads.map((w) => setOf(placed(w))),
         starts,
       );
       return !isUnknown && longest <= limit;
     };
     // The slowest pair of each hop settles most paths, without a search through all locations.
-    const hops = workloads.slice(1).map((w, i) => worstPair(within(workloads[i]))(within(w)));
-    if (hops.reduce((sum, hop) => sum + hop, 0) <= limit || !isMet(planned)) return [];
-    return Math.max(...hops) > limit || !isMet(within)
-      ? [{ workloads, loose: workloads.filter(isLoose) }]
+    const slowest = workloads.slice(1).map((w, i) => worstPair(within(workloads[i]))(within(w)));
+    if (slowest.reduce((sum, hop) => sum + hop, 0) <= limit || !isMet(planned, hops)) return [];
+    const losesChoice = (step: number): boolean =>
+      step > 0 &&
+      !['all', 'node-local'].includes(hops[step - 1]) &&
+      !drift.staysEverywhere(workloads[step], within(workloads[step]));
+    const later = hops.map((route, hop) => (losesChoice(hop + 1) ? 'all' : route));
+    const isTooSlow = later.every((route) => route === 'all') && Math.max(...slowest) > limit;
+    return isTooSlow || !isMet(within, later)
+      ? [{ workloads, loose: workloads.filter((w, step) => isLoose(w) || losesChoice(step)) }]
       : [];
   });
   return [...ofCalls, ...ofPaths];

@@ -1,5 +1,5 @@
 import { mayArrive, type Problem } from '../../../model/problem.ts';
-import { excessAtStart } from '../../path-latency.ts';
+import { excessAtStart, isAllReached } from '../../path-latency.ts';
 import { LatencyLimits } from '../../state/latency-limits.ts';
 import { tiedGroupsOf } from './tied-groups.ts';
 
@@ -45,12 +45,16 @@ export function reachOf(given: Problem): Record<'admitted' | 'reach', Int32Array
   return { admitted, reach };
 }
 
-/** No hop of a path that meets its limit may take longer than that limit. */
+/** In a path that meets its limit, a hop between all pairs of replicas may take no longer than that limit. */
 export function withHopsAsCalls(problem: Problem): Problem {
   const hops = problem.paths
     .filter((path) => excessAtStart(problem, path) === 0)
-    .flatMap(({ workloads, limit }) =>
-      workloads.slice(1).map((to, i) => ({ from: workloads[i], to, limit })),
+    .flatMap(({ workloads, hops: routes, limit }) =>
+      routes.flatMap((route, i) =>
+        route === 'all' && isAllReached({ hops: routes }, i)
+          ? { from: workloads[i], to: workloads[i + 1], limit }
+          : [],
+      ),
     );
   if (hops.length === 0) return problem;
   return {
