@@ -12,4 +12,10 @@ export interface OrderedChange {
 }
 
 /** Differences from the previous release that the changelog lists. Empty this list when a release is recorded. */
-export const ORDERED_CHANGES: readonly OrderedChange[] = [];
+export const ORDERED_CHANGES: readonly OrderedChange[] = [
+  {
+    reason: 'Estimated traffic prices use exchange rates with decimals.',
+    inputs: /^snapshot-(hosters-2-2|clouds-2-17)$/,
+    kinds: ['saves less', 'saves more'],
+  },
+];
