@@ -16,7 +16,7 @@ import type { Options } from '../src/model/options.ts';
 import type { Plan, PlanClaim } from '../src/model/plan.ts';
 import { withoutUnknown } from '../src/model/read-plan.ts';
 import { type PlanRequest, readCheck, readPlanRequest } from '../src/model/read-request.ts';
-import { mistakesIn, unpricedTrafficIn } from '../src/model/request/refuse-mistakes.ts';
+import { mistakesIn } from '../src/model/request/refuse-mistakes.ts';
 import { type Snapshot, Snapshot as SnapshotSchema } from '../src/model/snapshot.ts';
 import { ErrorList } from '../src/model/values/error-list.ts';
 import { isRecord } from '../src/model/values/records.ts';
@@ -68,7 +68,7 @@ export class InvalidInputError extends Error {
 /** A checked plan. The same input gives the same plan. @throws InvalidInputError */
 export async function plan(input: Input, options?: Options): Promise<Plan> {
   const request = valid(readPlanRequest(requestOf(input, options)));
-  return planValid(valid(mistakesIn(request) ?? unpricedTrafficIn(request) ?? request));
+  return planValid(valid(mistakesIn(request) ?? request));
 }
 
 /**

@@ -21,6 +21,7 @@ const EFFECTS: Meanings = {
   'node-local':
     'A workload answers only callers on its own nodes. The callers are unknown, so a move may cut one off.',
   'node-not-ready': 'The plan leaves no room for the replicas of a node with `ready: false`.',
+  'spread-gave-way': 'For a drain or a repair, workloads end in one node, zone, region or cloud.',
   'one-location': 'All replicas of a workload end in one zone or location.',
   'one-node': 'All new replicas of a workload end on one node.',
   'overloaded-replica': 'A replica gets more than its share of the [load](routing.md#load-on-replicas).',
@@ -93,6 +94,8 @@ const SETTINGS: Meanings = {
   'manual-move': '`--unpin` lets pods move that `apply` cannot move. You must move them yourself.',
   'missed-targets': 'The plan answers these missed [response-time targets](../guides/response-times.md).',
   'other-targets': 'The plan keeps the calls of these other targets as fast as today.',
+  safeguard:
+    'The spread or a guessed traffic price may withhold a saving. The subject is the option that lifts it.',
   placeholder: 'A workload is below `ignorePriorityBelow`, so its replicas are ignored.',
   'resizes-ignored': 'Under `--unpin resized`, pods that move lose a limit that was raised in place.',
   'right-sized': 'The plan assumes [lower requests](../guides/usage.md#lower-requests).',

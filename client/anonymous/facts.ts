@@ -24,6 +24,7 @@ export function factsCopy(rename: Rename, workload: Copy<string>): Copy<Facts> {
     unplacedOwners: list(subject),
     ignoresFaults: same,
     ignoresResizes: same,
+    ignoresTaintedPools: same,
     readsUsage: same,
     targets: fields<MissedTargets>({
       missed: workloads,

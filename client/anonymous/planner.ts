@@ -1,3 +1,4 @@
+import { Evacuate, evacuatedNodes } from '../../src/model/options/node-choice.ts';
 import { poolNameOf } from '../../src/model/options/openable.ts';
 import { withWholeOwners } from '../../src/model/options/taking-part.ts';
 import type { ResolvedOptions } from '../../src/model/options.ts';
@@ -67,8 +68,13 @@ export function anonymous(planner: Planner): Planner {
   };
 }
 
-/** Pseudonyms hide which workloads share an owner. */
-function withOwners({ snapshot, options }: RequestBody): RequestBody['options'] {
+/** Pseudonyms hide which workloads share an owner, and which nodes lie in a place. */
+function withOwners({ snapshot, options: given }: RequestBody): RequestBody['options'] {
+  const options = { ...given };
+  for (const goal of ['drain', 'evacuate'] as const) {
+    const nodes = [...new Set(evacuatedNodes(snapshot, Evacuate.safeParse(given[goal]).data))];
+    if (nodes.length > 0) options[goal] = { nodes };
+  }
   return snapshot.defaults ? withWholeOwners(snapshot, options) : options;
 }
 
@@ -100,9 +106,9 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
       ],
     ];
   });
-  const { pools, openable, from, target } = options as Pick<
+  const { pools, openable, from, target, spreadExceptions } = options as Pick<
     ResolvedOptions,
-    'target' | 'pools' | 'openable' | 'from'
+    'target' | 'pools' | 'openable' | 'from' | 'spreadExceptions'
   >;
   const node = nodeRenamer(openable, rename);
   return {
@@ -120,6 +126,12 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
         emptied: from.emptied?.map(node),
         spare: from.spare?.map(node),
       },
+    }),
+    ...(spreadExceptions && {
+      spreadExceptions: spreadExceptions.map((each) => ({
+        ...each,
+        workload: renamedWorkload(rename, each.workload),
+      })),
     }),
     ...(target && {
       target: target.map(({ workload, nodes }) => ({

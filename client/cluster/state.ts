@@ -55,11 +55,15 @@ export function assumedBy({
 }: Partial<PlanClaim>): ConversionSettings {
   const places = plannedPlaces({ facts, slots });
   const { estimatedPrices } = assumptions;
-  const { ignoresResizes, ignoresFaults, readsUsage } = facts;
-  const unpin = ignoresResizes ? [...(assumptions.unpin ?? []), 'resized' as const] : assumptions.unpin;
+  const { ignoresResizes, ignoresTaintedPools, ignoresFaults, readsUsage } = facts;
+  const unpin = [
+    ...(assumptions.unpin ?? []),
+    ...(ignoresResizes ? ['resized' as const] : []),
+    ...(ignoresTaintedPools ? ['tainted-pool' as const] : []),
+  ];
   return {
     ...(estimatedPrices && { estimatePrices: true }),
-    ...(unpin && { unpin }),
+    ...(unpin.length > 0 && { unpin }),
     ...(readsUsage && { readsUsage }),
     ...(ignoresFaults && { ignoresFaults }),
     ...(places && { plannedPlaces: places }),

@@ -1,6 +1,6 @@
 import { Options } from '../../src/model/options.ts';
 import { type PlanRequest, readPlanRequest } from '../../src/model/read-request.ts';
-import { optionMistakesIn, unpricedTrafficIn } from '../../src/model/request/refuse-mistakes.ts';
+import { optionMistakesIn } from '../../src/model/request/refuse-mistakes.ts';
 import { withTrafficPrices } from '../../src/model/request/traffic-prices.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { CatalogSettings } from '../../src/planning/alternatives.ts';
@@ -61,10 +61,10 @@ export async function readRequest(
   // The planner reports invalid options, but the permissions can be added only to well-formed ones.
   const read = Options.safeParse(options).success ? undefined : readPlanRequest({ snapshot, options });
   const asked = { snapshot, options: options as Options };
-  const refused = read && 'errors' in read ? read : (optionMistakesIn(asked) ?? unpricedTrafficIn(asked));
+  const refused = read && 'errors' in read ? read : optionMistakesIn(asked);
   if (refused) throw withFlagNames(invalidRequest(refused), values);
   return withPermissions(
-    { ...asked, snapshot: withTrafficPrices(snapshot, asked.options.openable) },
+    { ...asked, snapshot: withTrafficPrices(snapshot, asked.options) },
     permissionsOf({ manifests }, settings),
   );
 }

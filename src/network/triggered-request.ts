@@ -6,6 +6,7 @@ import { goalOf } from '../model/options/goals.ts';
 import type { Options } from '../model/options.ts';
 import type { PlanRequest } from '../model/read-request.ts';
 import { type AgentLimits, limitsAmong, withinLimits } from '../model/request/agent-limits.ts';
+import { withRegionsYielding } from '../model/request/spread.ts';
 import { defaultLimit } from '../model/snapshot/keep-latency.ts';
 import { withFacts } from '../model/snapshot/with-facts.ts';
 import { refKey, type Snapshot } from '../model/snapshot.ts';
@@ -81,6 +82,15 @@ export function aimedSnapshot(
       leastGainMicroseconds: leastGain(snapshot, missed, recentlyMoved),
     },
   });
+}
+
+/** A missed target may join the workloads below it in one region. If it names no workload, that is all with calls. */
+export function aimedOptions({ snapshot, options }: PlanRequest, missed: readonly DueTarget[]): Options {
+  const names = missed.map(({ name }) => name);
+  const concerned = names.every((name) => workloadOfTarget(snapshot, name))
+    ? workloadsBelow(snapshot, names)
+    : (snapshot.calls ?? []).flatMap(({ from, to }) => [refKey(from), refKey(to)]);
+  return withRegionsYielding(options, concerned);
 }
 
 /** The callers and callees of the calls below these targets. */

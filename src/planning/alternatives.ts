@@ -49,7 +49,8 @@ export function alternativesOf(
   settings: CatalogSettings,
   daemonExcess?: ReadonlyMap<Pod, bigint>,
 ): Alternatives {
-  const restartable = restartableWorkloads(cluster, objects);
+  const restartable = pinnedOnlyBy('empty-dir', cluster, objects);
+  const onlyCopies = pinnedOnlyBy('only-copy', cluster, objects);
   const spotCandidates = cluster.snapshot.workloads
     .filter((workload) => workload.mode !== 'recreate' && countReplicas(workload) > 1)
     .filter((workload) => {
@@ -61,6 +62,7 @@ export function alternativesOf(
     .map(workloadKey);
   const workloads = {
     ...(restartable.length > 0 && { restartable }),
+    ...(onlyCopies.length > 0 && { onlyCopies }),
     ...(spotCandidates.length > 0 && { spotCandidates }),
   };
   const build = (): Offers => {
@@ -169,14 +171,18 @@ function quantities(amounts: Amounts): Record<string, string> {
   );
 }
 
-/** Workloads pinned only by an emptyDir. A quota is read only for movable pods, so its namespace is left out. */
-function restartableWorkloads({ immovable }: ClusterSnapshot, objects: ObjectIndex): string[] {
+/** Workloads that only this pin holds. A quota is read only for movable pods, so its namespace is left out. */
+function pinnedOnlyBy(
+  code: 'empty-dir' | 'only-copy',
+  { immovable }: ClusterSnapshot,
+  objects: ObjectIndex,
+): string[] {
   const withQuota = new Set(objects.all('ResourceQuota').map(({ metadata }) => metadata?.namespace));
   return [...Map.groupBy(immovable, ({ workload }) => workload)]
     .filter(
       ([key, pins]) =>
-        pins.every(({ reason }) => reason === 'empty-dir' || reason === 'primary') &&
-        pins.some(({ reason }) => reason === 'empty-dir') &&
+        pins.every(({ reason }) => reason === code || reason === 'primary') &&
+        pins.some(({ reason }) => reason === code) &&
         !withQuota.has(key.split('/')[0]),
     )
     .map(([key]) => key);

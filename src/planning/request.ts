@@ -21,7 +21,7 @@ import type { PriceBook } from '../prices/format.ts';
 import { noticeWarnings, observeCluster, prepareCluster, type Settings } from './prepare.ts';
 import { withPrices } from './reprice.ts';
 import { settledPrices } from './settled-prices.ts';
-import { type Permissions, withPermissions } from './solve-request.ts';
+import { LIFTED_LATER, type Permissions, withPermissions } from './solve-request.ts';
 
 /** How a cluster's objects are read. A run's journal stores these beside the prices. */
 export type ConversionSettings = Pick<
@@ -174,6 +174,6 @@ function fromSnapshot(
 
 /** The first of these settings that cannot act on a snapshot. A converted one knows which workloads only an emptyDir pins. */
 export function settingForDump({ unpin = [], emptyDirs, offer }: RequestSettings): string | undefined {
-  const given = { unpin: unpin.some((pin) => pin !== 'empty-dir'), emptyDirs, offer };
+  const given = { unpin: unpin.some((pin) => !LIFTED_LATER.includes(pin)), emptyDirs, offer };
   return Object.entries(given).find(([, value]) => value)?.[0];
 }

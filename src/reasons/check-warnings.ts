@@ -33,7 +33,7 @@ export function checkWithWarnings(
 
 /** A plan's own figures may leave out the traffic that has no stated price. */
 function trafficWarning(snapshot: Snapshot, options: Options, { slots }: PlanClaim): string | undefined {
-  const priced = withTrafficPrices(snapshot, options.openable);
+  const priced = withTrafficPrices(snapshot, options);
   if ((priced.trafficPrices?.length ?? 0) <= (snapshot.trafficPrices?.length ?? 0)) return undefined;
   const riseAt = (prices: Snapshot): number => {
     const { traffic } = answerCheck(prices, options, { slots }).recomputed.bill;

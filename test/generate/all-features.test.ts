@@ -13,10 +13,11 @@ const LEFT_OUT: Record<string, string[]> = {
   workload: ['movableReason', 'pins', 'rescheduled', 'rolloutPods', 'maxReplicas'],
   replica: ['name', 'movableReason', 'pins', 'device'],
   call: [],
-  pool: ['listPricePerHour', 'licencePerHour', 'location', 'capacityType', 'taints'],
+  pool: ['listPricePerHour', 'licencePerHour', 'location', 'region', 'cloud', 'capacityType', 'taints'],
   // `test/unit/solver/rebalance.test.ts` adds `rebalance` to these requests.
   options: [
     'rebalance',
+    'guessTraffic',
     'strategy',
     'workLimit',
     'gap',

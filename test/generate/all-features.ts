@@ -7,6 +7,7 @@ import { withComplianceRules } from './compliance.ts';
 import { drawnRestarts, withMembers } from './kind-rules.ts';
 import { largerSnapshot } from './larger-snapshot.ts';
 import { drawnReserve, mixedOptions, mixedSnapshot } from './mixed-request.ts';
+import { drawnLevels, withPlaces } from './places.ts';
 import { type Random, random } from './random.ts';
 import { GPU, SHARE } from './room.ts';
 
@@ -62,6 +63,8 @@ function unruled(seed: number, size: 'tiny' | 'larger'): Request {
   if (inner % 5 < 2) snapshot = withGroupLimit(snapshot, { openable }, inner);
   const isRouted = inner % 7 === 1 && !snapshot.trafficPrices;
   if (isRouted) snapshot = withLocalRouting(snapshot);
+  const isPlaced = inner % 4 === 2;
+  if (isPlaced) snapshot = withPlaces(snapshot, inner);
   const options: Options = {
     objective: draw.pick([
       { kind: 'lexicographic' },
@@ -73,6 +76,7 @@ function unruled(seed: number, size: 'tiny' | 'larger'): Request {
     ...(isRouted && { keepLoad: inner % 4 > 0 }),
     ...(inner % 11 === 2 && { keepLatency: true, latencyFloorMicroseconds: inner % 3000 }),
     ...(inner % 3 === 1 && { holdLocations: true }),
+    ...(isPlaced && drawnLevels(snapshot, inner)),
     ...(inner % 13 === 3 && { keepZoneBalance: true }),
     ...(isEvictable && inner % 4 > 0 && { restarts: 'evictable' as const }),
     ...(openable.length > 0 && { openable }),

@@ -5,7 +5,7 @@ import { planDeployment } from '../../jobs/plan-deployment.ts';
 import { sha256 } from '../../model/canonical.ts';
 import { judgeServiceLevels, type Observation, type Watch } from '../../network/service-levels.ts';
 import { targetWarnings } from '../../network/target-warnings.ts';
-import { aimedSnapshot, type ObserverLimits } from '../../network/triggered-request.ts';
+import { aimedOptions, aimedSnapshot, type ObserverLimits } from '../../network/triggered-request.ts';
 import { addDecision, rememberWatch, targetsOf } from '../../store/deployment-targets.ts';
 import { drawId } from '../../store/draw-id.ts';
 import type { Statement } from '../../store/tenant-store.ts';
@@ -85,7 +85,7 @@ async function tryObserve(
     rules.targets.map(({ name }) => name),
     limits.recentlyMoved,
   );
-  const asked = { ...request, snapshot: aimed };
+  const asked = { ...request, snapshot: aimed, options: aimedOptions(request, due) };
   const made = { plan, job, createdAt, solverVersion: service.solverVersion };
   const warningsOf = targetWarnings(request);
   const explained = shown().map((target) => {

@@ -52,7 +52,8 @@ export function withLastNodes(
   const reasons = new Map(snapshot.nodes.map(({ name, removableReason }) => [name, removableReason]));
   // Virtual nodes lack the labels of their region.
   const machines = nodes.filter(({ name }) => reasons.get(name) !== 'virtual');
-  const sets = [...taintedPools(machines, isRefilled), ...regionWorkers(machines, services, reasons)];
+  const pools = snapshot.facts?.ignoresTaintedPools ? [] : taintedPools(machines, isRefilled);
+  const sets = [...pools, ...regionWorkers(machines, services, reasons)];
   if (sets.length === 0) return snapshot;
   const staying = new Set(
     [...reasons].flatMap(([name, reason]) => (reason && !PASSING.includes(reason) ? name : [])),

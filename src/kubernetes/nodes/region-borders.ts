@@ -2,13 +2,15 @@
  * A dump does not show the databases, buckets, registries and identities that a pod uses in its cloud's region. So a
  * workload moves only among the regions where it runs.
  */
+
 import type { Node as NodeObject } from 'kubernetes-types/core/v1';
+import { largeCloud } from '../../model/places/cloud-names.ts';
 import { ownerKey } from '../../model/replicas/owners.ts';
 import { BORDER, REGION_SIDE } from '../../model/scheduling/borders.ts';
 import { requiredTerms } from '../../model/scheduling/node-selection.ts';
 import { byName, countsOf } from '../../model/snapshot/placement.ts';
-import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
-import { cloudRegions } from '../machines/cloud-regions.ts';
+import { type Node, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { type CloudRegion, cloudRegions, statedPlace } from '../machines/cloud-regions.ts';
 import { both } from '../scheduling/node-demands.ts';
 import type { ClusterNode } from './node.ts';
 import { retentionOf } from './retention.ts';
@@ -19,14 +21,25 @@ const UNINITIALIZED = 'node.cloudprovider.kubernetes.io/uninitialized';
 /** The longest value of a label. */
 const LABEL_LENGTH = 63;
 
-/** Labels each node with its side, and keeps each running workload off the sides where its owner has no pod. */
-export function withRegionBorders(
-  snapshot: Snapshot,
-  nodes: readonly ClusterNode[],
-  isOpen = false,
-): Snapshot {
+/** States each node's region and cloud, if the cluster has several regions. */
+export function withPlaces(snapshot: Snapshot, nodes: readonly ClusterNode[]): Snapshot {
+  const regions = placedRegions(nodes);
+  if (regions.length < 2) return snapshot;
+  const places = new Map(
+    regions.flatMap((region) => {
+      const place = statedPlace(region);
+      return region.nodes.map(({ name }) => [name, place] as const);
+    }),
+  );
+  return { ...snapshot, nodes: snapshot.nodes.map((node) => ({ ...node, ...places.get(node.name) })) };
+}
+
+/** Labels each placed node with its side, and keeps each running workload off the sides where its owner has no pod. */
+export function withRegionBorders(snapshot: Snapshot, isOpen = false): Snapshot {
   if (isOpen) return snapshot;
-  const sideOf = sidesOf(nodes);
+  const sideOf = new Map(
+    snapshot.nodes.flatMap((node) => (node.cloud ? [[node.name, sideName(node)] as const] : [])),
+  );
   const sides = new Set(sideOf.values());
   if (sides.size < 2) return snapshot;
   const owners = Map.groupBy(snapshot.workloads, (each) => ownerKey(workloadKey(each)));
@@ -71,17 +84,18 @@ function onSide<Member extends { labels?: Record<string, string> | undefined }>(
   return side === undefined ? member : { ...member, labels: { ...member.labels, [REGION_SIDE]: side } };
 }
 
-/** Virtual nodes and those that are still joining lack the labels of their region, so they are on no side. */
-function sidesOf(nodes: readonly ClusterNode[]): Map<string, string> {
-  const placed = nodes.filter(
-    ({ object, taints }) =>
-      retentionOf(object.claimed.raw as NodeObject) !== 'virtual' &&
-      !taints.some(({ key }) => key === UNINITIALIZED),
-  );
-  return new Map(
-    cloudRegions(placed).flatMap(({ cloud, name, nodes: members }) => {
-      const words = cloud ? `${cloud} ${name}`.slice(0, LABEL_LENGTH).match(/[a-z\d]+/g) : null;
-      return members.map((node): [string, string] => [node.name, words?.join('-') ?? ELSEWHERE]);
-    }),
+function sideName({ cloud, region = '' }: Node): string {
+  const words = largeCloud(cloud) && `${cloud} ${region}`.slice(0, LABEL_LENGTH).match(/[a-z\d]+/g);
+  return words?.join('-') ?? ELSEWHERE;
+}
+
+/** Virtual nodes and those that are still joining lack the labels of their region, so they are in none. */
+export function placedRegions(nodes: readonly ClusterNode[]): CloudRegion<ClusterNode>[] {
+  return cloudRegions(
+    nodes.filter(
+      ({ object, taints }) =>
+        retentionOf(object.claimed.raw as NodeObject) !== 'virtual' &&
+        !taints.some(({ key }) => key === UNINITIALIZED),
+    ),
   );
 }

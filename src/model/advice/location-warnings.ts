@@ -5,11 +5,12 @@ import type { Placed, WorkloadFacts } from '../check/facts.ts';
 import { placedInTheEnd } from '../check/outcome.ts';
 import { growthLimits } from '../check/reserve-scenarios.ts';
 import { idleSettings } from '../options/needs.ts';
+import { keptLevels, SPREAD_LEVELS } from '../options/spread-level.ts';
 import { firstAndMore, planWarning, workloadsWarning } from '../plan/plan-causes.ts';
 import type { Warning } from '../plan.ts';
 
 export function locationWarnings(context: CheckContext): Warning[] {
-  return [...gathered(context), ...idleOptions(context)];
+  return [...gathered(context), ...gaveWay(context), ...idleOptions(context)];
 }
 
 /** The workloads that a plan without `keepSpread` gathers in one zone. */
@@ -24,6 +25,26 @@ function gathered({ deployment: indexed, replay, options }: CheckContext): Warni
   });
   const message = `All replicas of ${firstAndMore(shrunk)} end in one location.`;
   return shrunk.length > 0 ? [workloadsWarning('one-location', shrunk, message)] : [];
+}
+
+/** The workloads that end in one place of a level because of an exception, each at its lowest such level. */
+function gaveWay({ deployment: indexed, replay, options }: CheckContext): Warning[] {
+  if (!options.spreadExceptions) return [];
+  const usual = keptLevels({ ...options, spreadExceptions: [] });
+  const end = placedInTheEnd(indexed, replay);
+  const byLevel = Map.groupBy(indexed.workloads, ({ key, counts }, w) =>
+    usual(key).find((level) => {
+      const { of } = indexed.pods.domains.ofLevel(level);
+      const placesOf = (placed: Placed): number => new Set(placed.map(({ node }) => of[node])).size;
+      return placesOf(counts) > 1 && placesOf(end[w]) === 1;
+    }),
+  );
+  return SPREAD_LEVELS.flatMap((level) => {
+    const keys = byLevel.get(level)?.map(({ key }) => key);
+    if (!keys) return [];
+    const message = `All replicas of ${firstAndMore(keys)} end in one ${level}, because keeping a second would block this request.`;
+    return planWarning('spread-gave-way', level, message, keys);
+  });
 }
 
 /** Safeguards that were asked for, but that lack the facts to act on. */

@@ -1,7 +1,8 @@
-/** What the clouds usually charge for traffic, and which cloud a place belongs to. */
+/** What the clouds usually charge for traffic. */
+
 import { formatMoney, money } from '../decimal.ts';
-import { CLOUDS, type Cloud } from '../snapshot/bill.ts';
-import { parseInstanceType } from '../snapshot/instances.ts';
+import { REGION_CODES } from '../places/cloud-names.ts';
+import type { Cloud } from '../snapshot/bill.ts';
 
 /** USD per GB sent. AWS charges 0.01 at each end of a transfer between zones. */
 const USUAL_RATES: Readonly<Record<Cloud, Record<'zone' | 'region' | 'far' | 'internet', string>>> = {
@@ -35,35 +36,6 @@ const AZURE_CONTINENTS = {
   europe:
     /europe$|^(uk|france|germany|switzerland|norway|sweden|poland|italy|spain|austria|belgium|denmark|finland|greece)/,
 };
-
-const REGION_CODES: Readonly<Record<Cloud, RegExp>> = {
-  aws: /^(af|ap|ca|eu|il|me|mx|sa|us)(-gov)?-((north|south)(east|west)?|east|west|central)-\d$/,
-  azure:
-    /^((north|south|east|west|central){1,2}(us|europe|asia|india)|(australia|austria|belgium|brazil|canada|chile|france|germany|indonesia|israel|italy|japan|korea|malaysia|mexico|newzealand|norway|poland|qatar|southafrica|spain|sweden|switzerland|uae|uk)(north|south|east|west|central){1,2})\d?(euap|stage)?$/,
-  google: /^(us|europe|asia|australia|africa|me|(north|south)america)-[a-z]+\d+$/,
-};
-
-/** The words by which people name a cloud in a location, such as `gcp-iowa`. */
-const CLOUD_WORDS: Readonly<Record<Cloud, readonly string[]>> = {
-  aws: ['aws', 'amazon', 'eks'],
-  azure: ['azure', 'aks'],
-  google: ['gcp', 'gce', 'gke', 'google'],
-};
-
-/** @param name of a region or location, in lower case */
-export function cloudOfPlace(name: string): Cloud | undefined {
-  const words = name.split(/[^a-z]+/);
-  return CLOUDS.find(
-    (cloud) => REGION_CODES[cloud].test(name) || words.some((word) => CLOUD_WORDS[cloud].includes(word)),
-  );
-}
-
-/** Other providers' types resemble those of AWS, but lack its sizes. @param type in lower case */
-export function cloudOfInstance(type = ''): Cloud | undefined {
-  if (/^custom-\d+-\d+/.test(type)) return 'google';
-  const { cloud } = parseInstanceType(type);
-  return cloud !== 'aws' || /\.(nano|micro|small|medium|\d*x?large|metal.*)$/.test(type) ? cloud : undefined;
-}
 
 export function ratesOf(cloud: Cloud): Readonly<Record<'zone' | 'internet', string>> {
   return USUAL_RATES[cloud];

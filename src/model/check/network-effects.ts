@@ -1,8 +1,8 @@
 /** A plan's field `network`: the calls before and after it, with the shares that their routes give. */
 
-import { locationOf } from '../network/latency-table.ts';
+import { placesOf } from '../places/tree.ts';
 import type { CallChange, NumberChange, PlanNetwork } from '../plan/network.ts';
-import { labelOf, regionOf } from '../snapshot/instances.ts';
+import { labelOf } from '../snapshot/instances.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 import { memoized } from '../values/memoized.ts';
 import type { CallFacts } from './call-facts.ts';
@@ -95,9 +95,11 @@ export function networkEffects(
         before,
         ...(Number.isFinite(after) && { after }),
       }));
-  const [zones, regions] = [(node: Node) => labelOf(node, 'zone'), knownRegion].map(
-    (areaOf) => hasStress && areasOf(snapshot, indexed, replay, areaOf),
-  );
+  const places = placesOf(snapshot);
+  const [zones, regions] = [
+    (node: Node) => labelOf(node, 'zone'),
+    ({ name }: Node) => places.get(name)?.region,
+  ].map((areaOf) => hasStress && areasOf(snapshot, indexed, replay, areaOf));
   return {
     ...(isTimed && Number.isFinite(mean.before + mean.after) && { meanRoundTripMicroseconds: mean }),
     ...(hasStress && {
@@ -130,16 +132,6 @@ export function meanOf(
     sum += (callers * each) / totalOf(reached);
   }
   return sum / totalOf(placed(call.from));
-}
-
-/** A location's name is no region unless a label, or its form, says so. */
-function knownRegion(node: Node): string | undefined {
-  const location = locationOf(node);
-  const region = regionOf({ ...node, location: labelOf(node, 'zone') ?? location });
-  return (
-    labelOf(node, 'region') ??
-    ([location.toLowerCase(), labelOf(node, 'zone')].includes(region) ? undefined : region)
-  );
 }
 
 /** The zone or region of each location in use. Undefined unless each lies in one, and there are several. */

@@ -2,8 +2,8 @@ import { PodIndex } from '../scheduling/pod-index.ts';
 import { labelled, podDemands, selectorOfSpread, selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { TopologySpreadConstraint } from '../snapshot/pod-scheduling.ts';
 import type { Workload } from '../snapshot.ts';
-import { type DomainMap, Domains } from './domains.ts';
-import type { NodeFacts, WorkloadFacts } from './facts.ts';
+import type { DomainMap, Domains } from './domains.ts';
+import type { WorkloadFacts } from './facts.ts';
 
 /** The rules between replicas, with the workloads and domains that each counts. Workloads are indices. */
 export interface PodFacts {
@@ -43,10 +43,9 @@ export interface Spread {
 
 export function podFacts(
   workloads: readonly Workload[],
-  nodes: readonly NodeFacts[],
+  domains: Domains,
   facts: readonly WorkloadFacts[],
 ): PodFacts {
-  const domains = new Domains(nodes);
   const demands = workloads.map(podDemands);
   const isAsked = demands.some(
     ({ affinityTerms, antiAffinityTerms, constraints }) =>

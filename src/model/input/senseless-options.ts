@@ -1,7 +1,8 @@
 import { contradicts, GOALS, type Goal, goalOf, isStated } from '../options/goals.ts';
-import { type Evacuate, isSelected, selectedKeys } from '../options/node-choice.ts';
+import { type Evacuate, evacuatedNodes, isSelected, selectedKeys } from '../options/node-choice.ts';
 import { isInPool } from '../options/pools.ts';
 import type { Options } from '../options.ts';
+import type { Snapshot } from '../snapshot.ts';
 import { type ErrorList, show } from '../values/error-list.ts';
 import { allocatableOf, field, isWhole, nodesOf, requestsOf, text, workloadsOf } from './readable.ts';
 
@@ -44,7 +45,12 @@ function conflictWith(goal: Goal): string {
 }
 
 /** A choice by labels must select a node. An empty selector would select every node. */
-export function selectsNoNode(options: Options, errors: ErrorList, snapshot: unknown): void {
+export function selectsNoNode(
+  options: Options,
+  errors: ErrorList,
+  snapshot: unknown,
+  readable: Snapshot,
+): void {
   const nodes = nodesOf(snapshot);
   if (!isWhole(snapshot, 'nodes', nodes)) return;
   for (const option of ['drain', 'evacuate'] as const) {
@@ -54,7 +60,7 @@ export function selectsNoNode(options: Options, errors: ErrorList, snapshot: unk
     const isByLabel = selectedKeys(choice).length > 0;
     if (!isByLabel && (selector || (option === 'evacuate' && named.length === 0)))
       errors.add([option], 'required', () => 'name a node or a label');
-    else if (isByLabel && selectedNames(choice, nodes).length === 0)
+    else if (isByLabel && selectedNames(choice, nodes, readable).length === 0)
       errors.add(
         [option, selector ? 'selector' : 'matchExpressions'],
         'unknown-node',
@@ -70,18 +76,27 @@ export function selectsNoNode(options: Options, errors: ErrorList, snapshot: unk
   }
 }
 
-function selectedNames(choice: Evacuate, nodes: readonly unknown[]): string[] {
-  return nodes.flatMap(
-    (node) => (isSelected(choice, { labels: labelsOf(node) }) && text(node, 'name')) || [],
-  );
+/** @param nodes also those with a fault, whose labels still count */
+function selectedNames(choice: Evacuate, nodes: readonly unknown[], readable: Snapshot): string[] {
+  const known = new Set(readable.nodes.map(({ name }) => name));
+  const faulty = nodes.filter((node) => !known.has(`${text(node, 'name')}`));
+  return [
+    ...evacuatedNodes(readable, { ...choice, nodes: [] }),
+    ...faulty.flatMap((node) => (isSelected(choice, { labels: labelsOf(node) }) && text(node, 'name')) || []),
+  ];
 }
 
 /** An evacuation leaves excluded nodes alone, and asks no other question. */
-export function impossibleEvacuation(options: Options, errors: ErrorList, snapshot: unknown): void {
+export function impossibleEvacuation(
+  options: Options,
+  errors: ErrorList,
+  snapshot: unknown,
+  readable: Snapshot,
+): void {
   const { evacuate, drain, include, exclude } = options;
   const nodes = nodesOf(snapshot);
   if (evacuate === undefined || !isWhole(snapshot, 'nodes', nodes)) return;
-  const all = new Set([...(evacuate.nodes ?? []), ...selectedNames(evacuate, nodes)]);
+  const all = new Set([...(evacuate.nodes ?? []), ...selectedNames(evacuate, nodes, readable)]);
   const takingPart = new Set(include?.nodes ?? all).difference(new Set(exclude?.nodes));
   for (const name of all.difference(takingPart))
     errors.add(['evacuate'], 'contradiction', () => `${show(name)} is excluded, so it cannot be evacuated`);

@@ -1,7 +1,7 @@
 /** A compliance rule that matches nothing is probably misspelt, and protects nothing. */
 import { noWorkload } from '../input/pairs.ts';
 import type { InputError } from '../input-error.ts';
-import { allowsNode, isAbout } from '../options/compliance-scope.ts';
+import { isAbout } from '../options/compliance-scope.ts';
 import type { ComplianceRule } from '../snapshot/compliance.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import type { Mistake } from './mistake.ts';
@@ -13,9 +13,11 @@ export interface UnmatchedRule extends Pick<Mistake, 'path' | 'message'> {
 
 /** @param snapshot with the nodes that a plan may add */
 export function unmatchedRules(
-  { nodes, workloads, compliance = [] }: Snapshot,
-  rules: readonly ComplianceRule[] = compliance,
+  snapshot: Snapshot,
+  rules: readonly ComplianceRule[] = snapshot.compliance ?? [],
 ): UnmatchedRule[] {
+  const { nodes, workloads } = snapshot;
+  const allowsNode = allowanceIn(snapshot);
   const known = new Set(workloads.map(workloadKey));
   const matches = (rule: ComplianceRule): boolean => workloads.some((workload) => isAbout(rule, workload));
   return rules.flatMap((rule, r) => {

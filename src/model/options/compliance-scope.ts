@@ -1,10 +1,14 @@
 /** The workloads that a compliance rule is about, and the nodes that it allows. */
-import { listedLocations, statedRegion } from '../network/regions.ts';
+
+import { locationOf } from '../network/latency-table.ts';
+import { listedLocations, regionNameOf } from '../places/region-names.ts';
+import { placesOf } from '../places/tree.ts';
 import { ownerKey } from '../replicas/owners.ts';
 import { statedZone } from '../scheduling/zones.ts';
 import { COMPLIANCE_LABEL, type ComplianceRule, HOME_LABEL } from '../snapshot/compliance.ts';
 import { sortedRecord } from '../snapshot/placement.ts';
 import { type Node, refKey, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
+import { memoized } from '../values/memoized.ts';
 
 export function isAbout({ workloads, matchLabels }: ComplianceRule, workload: Workload): boolean {
   const key = workloadKey(workload);
@@ -14,10 +18,21 @@ export function isAbout({ workloads, matchLabels }: ComplianceRule, workload: Wo
   );
 }
 
-/** A region covers its zones. A node without a location is its own location. */
-export function allowsNode({ locations = [] }: ComplianceRule, node: Node): boolean {
-  const region = statedRegion(node);
-  return locations.some((name) => name === (node.location ?? node.name) || name.toLowerCase() === region);
+/**
+ * Whether a rule allows a node of the snapshot, or a new one. A region covers its zones, but not one that only round trips
+ * prove, because a short round trip may cross a border. A node without a location is its own location.
+ */
+export function allowanceIn({ nodes }: Snapshot): (rule: ComplianceRule, node: Node) => boolean {
+  const places = placesOf({ nodes });
+  const regions = new Map(nodes.map((node) => [locationOf(node), places.get(node.name)?.region]));
+  const namesOf = memoized((node: Node) => [
+    places.get(node.name)?.region ??
+      placesOf({ nodes: [node] }).get(node.name)?.region ??
+      regions.get(locationOf(node)),
+    regionNameOf(node),
+  ]);
+  return ({ locations = [] }, node) =>
+    locations.some((name) => name === locationOf(node) || namesOf(node).includes(name.toLowerCase()));
 }
 
 /** The location within which a drain may move a replica. Nodes that nothing tells apart share one. */
@@ -25,7 +40,7 @@ export function homesIn({ latency }: Snapshot): (node: Node) => string {
   const listed = listedLocations(latency);
   return (node) => {
     const { name, location = name } = node;
-    return location !== name || listed.has(name) ? location : (statedZone(node) ?? statedRegion(node) ?? '');
+    return location !== name || listed.has(name) ? location : (statedZone(node) ?? regionNameOf(node) ?? '');
   };
 }
 
@@ -33,6 +48,7 @@ export function homesIn({ latency }: Snapshot): (node: Node) => string {
 export function markerOf(snapshot: Snapshot): (node: Node) => Node {
   const { compliance = [], nodes } = snapshot;
   if (compliance.length === 0) return (node) => node;
+  const allowsNode = allowanceIn(snapshot);
   const homeOf = homesIn(snapshot);
   const homes = new Map(
     nodes.flatMap((node) => (node.labels?.[HOME_LABEL] ? [[homeOf(node), node.labels[HOME_LABEL]]] : [])),

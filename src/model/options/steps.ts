@@ -8,6 +8,12 @@ export const FURTHER_STEP_IDS = [
   'right-size',
   'spot',
   'arm',
+  'one-cloud',
+  'one-region',
+  'one-zone',
+  'free-traffic',
+  'only-copy',
+  'tainted-pool',
 ] as const;
 
 export const Steps = z.array(z.enum([...FURTHER_STEP_IDS, 'none'])).meta({

@@ -11,6 +11,8 @@ const CAUSES = [
   'slow-calls',
   'empty-nodes',
   'service-cut-off',
+  'spread-gave-way',
+  'safeguard',
 ] as const;
 
 /** The cause of a warning that only points to a field. Reports and the command show that field instead. */

@@ -1,3 +1,4 @@
+import type { Cluster } from '../places/tree.ts';
 import { PodIndex } from '../scheduling/pod-index.ts';
 import { labelled, type PodSelector, type podDemands } from '../scheduling/pod-selection.ts';
 import type { Node } from '../snapshot.ts';
@@ -22,7 +23,7 @@ export interface DomainFacts {
 }
 
 export function domainFacts(
-  nodes: readonly Node[],
+  snapshot: Cluster<Node>,
   running: readonly RunningWorkload[],
   groups: Groups,
   recreate: Uint8Array,
@@ -35,13 +36,13 @@ export function domainFacts(
   for (const [group, workload] of groups.groupWorkload.entries())
     if (groups.groupMovable[group]) mayMove[workload] = 1;
   return {
-    nodes,
+    nodes: snapshot.nodes,
     running,
     groups,
     recreate,
     demands,
     namespaces: pods.map(({ namespace }) => namespace),
-    topologies: new Topologies(nodes),
+    topologies: new Topologies(snapshot),
     select: (selector) => {
       index ??= new PodIndex(pods);
       const list = selected.get(selector.key) ?? index.matching(selector);

@@ -17,7 +17,7 @@ export function evenSpreadsOf(
   running: readonly RunningWorkload[],
   groups: Groups,
 ): EvenSpread[] {
-  const facts = domainFacts(nodes, running, groups, new Uint8Array(running.length), []);
+  const facts = domainFacts({ nodes }, running, groups, new Uint8Array(running.length), []);
   return [...statedSpreads(facts), ...impliedSpreads(facts)];
 }
 

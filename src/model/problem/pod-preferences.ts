@@ -16,7 +16,7 @@ export function podPreferencesOf(
 ): PodPreference[] {
   const preferred = running.map(({ workload }) => podPreferences(workload));
   if (preferred.every((lists) => Object.values(lists).every((list) => list.length === 0))) return [];
-  const facts = domainFacts(nodes, running, groups, new Uint8Array(running.length), []);
+  const facts = domainFacts({ nodes }, running, groups, new Uint8Array(running.length), []);
   return preferred.flatMap(({ affinityTerms, antiAffinityTerms, constraints }, workload): PodPreference[] => {
     const namespace = facts.namespaces[workload];
     const terms = [

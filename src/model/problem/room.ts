@@ -41,7 +41,7 @@ export function roomOf(
   const rules = templates.map(({ workload }) => podDemands(workload));
   const { filters, tallies } =
     demands.length > 0
-      ? filtersOf(domainFacts(nodes, templates, groups, new Uint8Array(templates.length), rules))
+      ? filtersOf(domainFacts({ nodes }, templates, groups, new Uint8Array(templates.length), rules))
       : { filters: [], tallies: [] };
   const [occupied, kept] = [new Set(own.groupNode), new Set(options.keep?.nodes)];
   const unbilled = Uint8Array.from(nodes, ({ name, billedWhenEmpty }, n) =>

@@ -22,7 +22,6 @@ import type { PlanRequest } from '../read-request.ts';
 import type { ComplianceRule } from '../snapshot/compliance.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { ErrorList, type Path } from '../values/error-list.ts';
-import { unconvertibleTraffic } from './traffic-prices.ts';
 
 export function addMistakes(errors: ErrorList, mistakes: readonly Mistake[]): ErrorList {
   for (const { path, message } of mistakes) errors.add(path, 'range', () => message);
@@ -87,11 +86,4 @@ function addUnmatched(
 export function optionMistakesIn({ snapshot, options }: PlanRequest): InputErrors | undefined {
   const errors = addMistakes(new ErrorList(['options']), headroomMistakes(snapshot, options));
   return errors.total > 0 ? inDocumentOrder({ options }, '', [errors]) : undefined;
-}
-
-/** Traffic that has no price and can get no estimate. Ask last, because a network file may still state the prices. */
-export function unpricedTrafficIn({ snapshot, options }: PlanRequest): InputErrors | undefined {
-  const errors = new ErrorList(['snapshot']);
-  unconvertibleTraffic(snapshot, options.openable, errors);
-  return errors.total > 0 ? inDocumentOrder({ snapshot }, '', [errors]) : undefined;
 }

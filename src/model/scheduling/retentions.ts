@@ -1,4 +1,5 @@
 import type { NodeNeed } from '../snapshot/facts.ts';
+import { withFacts } from '../snapshot/with-facts.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 import { replacedEntryNodes } from './entry-nodes.ts';
 
@@ -57,6 +58,24 @@ export function retentions(
 
 export function needsOf({ facts }: Pick<Snapshot, 'facts'>, ...kinds: NodeNeed['kind'][]): NodeNeed[] {
   return facts?.needs?.filter(({ kind }) => kinds.includes(kind)) ?? [];
+}
+
+/** Releases the nodes that stay only as the last of a tainted pool. */
+export function withoutTaintedPools(snapshot: Snapshot): Snapshot {
+  const { pools, others = [] } = Object.groupBy(snapshot.facts?.needs ?? [], ({ kind }) =>
+    kind === 'tainted-pool' ? 'pools' : 'others',
+  );
+  if (!pools) return snapshot;
+  const nodesOf = (some: readonly { nodes: string[] }[] = []): Set<string> =>
+    new Set(some.flatMap(({ nodes }) => nodes));
+  const released = nodesOf(pools).difference(nodesOf(others));
+  const holders = nodesOf(snapshot.facts?.futurePods);
+  const nodes = snapshot.nodes.map((node): Node => {
+    if (!released.has(node.name) || node.removableReason !== 'system-pool') return node;
+    const { removable: _, removableReason: __, ...free } = node;
+    return holders.has(node.name) ? retained(free, 'capacity-buffer') : free;
+  });
+  return withFacts({ ...snapshot, nodes }, { needs: others, ignoresTaintedPools: true });
 }
 
 /** Keeps the node. An earlier reason stands, except a place for future pods, which can move to another node. */

@@ -32,14 +32,14 @@ export const LIFTABLE_PINS = [...POLICY_PINS, 'resized'] as const;
 export type LiftablePin = (typeof LIFTABLE_PINS)[number];
 
 /**
- * The values of the setting `unpin`. `node-broken` lets pods move to nodes that look broken. A plan states
- * that as the fact `ignoresFaults`.
+ * The values of the setting `unpin`. `node-broken` lets pods move to nodes that look broken, and `tainted-pool` lets
+ * such a pool lose its last node. A plan states both among its facts.
  */
-export const UNPIN_VALUES = [...LIFTABLE_PINS, 'node-broken'] as const;
+export const UNPIN_VALUES = [...LIFTABLE_PINS, 'node-broken', 'tainted-pool'] as const;
 export type UnpinValue = (typeof UNPIN_VALUES)[number];
 
 export function policyPinsIn(unpin: readonly UnpinValue[] = []): PolicyPin[] {
-  return unpin.filter((value) => value !== 'node-broken' && value !== 'resized');
+  return unpin.filter((value) => value !== 'node-broken' && value !== 'resized' && value !== 'tainted-pool');
 }
 
 export const Assumptions = z

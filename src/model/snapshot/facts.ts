@@ -64,6 +64,7 @@ export const CARRIED_FACTS = {
   unplacedOwners: listOf(Subject).describe('The owners of future pods that lack room even before a plan.'),
   ignoresFaults: Flag.describe('Whether pods may move to nodes that look broken.'),
   ignoresResizes: Flag.describe('Whether pods may move although a limit was raised in place.'),
+  ignoresTaintedPools: Flag.describe('Whether a tainted pool may lose its last node.'),
   readsUsage: Flag.describe('Whether the peaks come from measured usage, which a run then reads again.'),
   targets: MissedTargets.optional(),
   partialDump: Flag.describe('Whether the dump seems to lack objects.'),

@@ -10,11 +10,16 @@ export const INSTANCE_LABELS = {
 
 export interface Labelled {
   readonly location?: string | undefined;
+  readonly region?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The value of a well-known label, in lower case. */
-export function labelOf({ labels = {} }: Labelled, fact: keyof typeof INSTANCE_LABELS): string | undefined {
+/** The value of a well-known label, in lower case. The field `region` takes the place of its label. */
+export function labelOf(
+  { labels = {}, region }: Labelled,
+  fact: keyof typeof INSTANCE_LABELS,
+): string | undefined {
+  if (fact === 'region' && region) return region.toLowerCase();
   return INSTANCE_LABELS[fact]
     .map((key) => labels[key])
     .find(Boolean)

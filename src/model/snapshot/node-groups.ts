@@ -8,6 +8,7 @@ import { Licence, ListPrice } from './bill.ts';
 import { Devices } from './devices.ts';
 import { Labels } from './labels.ts';
 import { Taint } from './node-scheduling.ts';
+import { STATED_PLACE } from './place.ts';
 import { CAPACITY_TYPES } from './spot.ts';
 
 /** Labels that name a node's group. */
@@ -55,6 +56,7 @@ export const OpenablePool = z
     location: LocationName.optional().describe(
       'Location of all nodes in the pool. Default: each node is its own location.',
     ),
+    ...STATED_PLACE,
     capacityType: z
       .enum(CAPACITY_TYPES)
       .optional()

@@ -23,7 +23,12 @@ function inEarlierForm({ clusterId: _, facts: __, warnings = [], ...snapshot }: 
     warnings: warnings
       .filter(({ code }) => !UNHASHED.includes(code))
       .map(({ code, subject, message }) => ({ code, subject, message })),
-    nodes: snapshot.nodes.map((node) => ({ ...node, removableReason: undefined })),
+    nodes: snapshot.nodes.map((node) => ({
+      ...node,
+      removableReason: undefined,
+      region: undefined,
+      cloud: undefined,
+    })),
     workloads: snapshot.workloads.map(withoutPinCodes),
     paths: snapshot.paths?.map(({ reach: ___, ...path }) => path),
   };

@@ -1,4 +1,5 @@
 /** What a report says about the workloads that keep an application in an expensive location. */
+import { tightSpreads } from '../../model/advice/tight-spreads.ts';
 import { goalOf } from '../../model/options/goals.ts';
 import { resolveOptions } from '../../model/options.ts';
 import { firstAndMore } from '../../model/plan/plan-causes.ts';
@@ -20,6 +21,8 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 export function anchorsField({ request: { snapshot, options }, plan }: Solved): Pick<Report, 'anchors'> {
   if (!plan.network || !['save', 'repair'].includes(goalOf(plan.options))) return {};
+  // Where the spread keeps the dearer nodes, moving an anchor would not free them.
+  if (tightSpreads(snapshot, plan).some(({ level, keepsNodes }) => keepsNodes && level !== 'zone')) return {};
   // The plan may echo fewer pools than the request offers.
   const anchors = anchorsOf(
     snapshot,

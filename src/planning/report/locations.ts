@@ -2,6 +2,7 @@
 
 import { formatMoney } from '../../model/decimal.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { placesOf } from '../../model/places/tree.ts';
 import { nodesToRemove } from '../../model/plan/removable.ts';
 import { labelOf } from '../../model/snapshot/instances.ts';
 import { byName, occupiedNodes } from '../../model/snapshot/placement.ts';
@@ -53,6 +54,11 @@ function nodeParts({ request: { snapshot }, plan }: Solved): BillPart[] {
     effective.nodes.filter((node) => isBilled(node) || isBilledAfter(node)),
     (node) => node.location ?? labelOf(node, 'zone') ?? '',
   );
+  const places = placesOf(effective);
+  const agreed = (nodes: readonly Node[], level: 'region' | 'cloud'): Partial<BillPart> => {
+    const [name, ...others] = new Set(nodes.map((node) => places.get(node.name)?.[level]));
+    return name && others.length === 0 ? { [level]: name } : {};
+  };
   return [...byLocation]
     .sort(([a], [b]) => byName(a, b))
     .map(([location, nodes]) => {
@@ -61,6 +67,8 @@ function nodeParts({ request: { snapshot }, plan }: Solved): BillPart[] {
       return {
         kind: 'nodes',
         ...(location && { location }),
+        ...agreed(nodes, 'region'),
+        ...agreed(nodes, 'cloud'),
         nodes: { before: before.length, after: after.length },
         ...(unpricedNodes > 0 && { unpricedNodes }),
         ...amounts([monthly(sumOfPrices(before)), monthly(sumOfPrices(after))]),

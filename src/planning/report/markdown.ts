@@ -9,7 +9,7 @@ import type { GroupChange, Report, ReportNode, Step } from './format.ts';
 import { partColumns, partTitle, shownParts } from './locations.ts';
 import type { ListedMove } from './moves.ts';
 import { settingNames } from './setting-names.ts';
-import { addedBy, markedTitle } from './steps.ts';
+import { addedBy, ladderTitle, markedTitle } from './steps.ts';
 import {
   disruption,
   formatAmount,
@@ -176,7 +176,11 @@ export function markdownReport(report: Report): string {
       `### What else could be saved\n\nEach step includes those above it.\n\n${header('Step', `${currency} per month`, 'Saving', 'Adds', 'Gap', 'Risk', report.reader ? 'Settings' : 'Flags')}${steps
         .filter(({ status }) => status !== 'included')
         .map((step) =>
-          stepRow({ ...step, title: markedTitle(step, report) }, addedBy(steps, step), report.reader),
+          stepRow(
+            { ...step, title: (step.standsAlone ? ladderTitle : markedTitle)(step, report) },
+            addedBy(steps, step),
+            report.reader,
+          ),
         )
         .join('\n')}`,
     `**Next:** ${sentence(next.message)}${next.command && ` ${code(next.command)}`}`,

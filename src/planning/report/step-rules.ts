@@ -7,55 +7,19 @@ import { openedIn } from '../../model/options/openable.ts';
 import type { Move, Plan } from '../../model/plan.ts';
 import type { PlanRequest } from '../../model/read-request.ts';
 import { ownerKey } from '../../model/replicas/owners.ts';
-import { bordersOf, isRegionBorder, REGION_SIDE } from '../../model/scheduling/borders.ts';
 import { restartGroups, restartsFor } from '../../model/snapshot/restarts.ts';
 import { type Node, refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
-import { permittedOffers, type Solve, type Solved } from '../solve-request.ts';
-import type { Step, StepId, StepOptions } from './format.ts';
+import { permittedOffers } from '../solve-request.ts';
+import type { StepOptions } from './format.ts';
 import type { KnownNeed } from './needs.ts';
 import { lacksUsage, rightSizeDetails, withFewestChanges } from './right-size.ts';
+import { REGION_BORDER } from './safeguards.ts';
+import type { StepRule } from './step-rule.ts';
 import { plain, someOf } from './wording.ts';
 
-export interface StepRule {
-  readonly id: StepId;
-  readonly title: string;
-  /** Whether the report lists the step at all. Default: yes. */
-  isListed?(request: PlanRequest): boolean;
-  /** The options that the step adds to the request. */
-  options(request: PlanRequest): StepOptions;
-  /** The missing input, if the step cannot be planned. */
-  lacks?(request: PlanRequest): KnownNeed | undefined;
-  risk(request: PlanRequest, plan?: Plan): string;
-  /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
-  isUsed?(request: PlanRequest, plan: Plan): boolean;
-  /** Whether the step's risk and requirement hold for a plan, which may be that of another step. Default: `isUsed`. */
-  appliesTo?(request: PlanRequest, plan: Plan): boolean;
-  /** Whether later steps do without its options if it saves nothing. */
-  readonly isPassedOnOnlyIfUsed?: true;
-  /** The change that is needed before `apply` can run the plan. */
-  requires?(plan: Plan, request: PlanRequest): KnownNeed | undefined;
-  /** Further changes and notes that the step lists, whatever its result. */
-  details?(request: PlanRequest): Pick<Step, 'changes' | 'notes'>;
-  /** Makes a step that saves ask for less, or returns undefined if it needs nothing. @param before the request and the best plan of the step before */
-  narrow?(
-    before: Solved,
-    solved: Solved,
-    solve: Solve,
-  ): Promise<(Solved & Pick<Step, 'changes'>) | undefined>;
-}
-
 export const STEPS: readonly StepRule[] = [
-  {
-    id: 'cross-regions',
-    title: 'Move between regions',
-    isListed: ({ snapshot }) => snapshot.workloads.some((each) => bordersOf(each).some(isRegionBorder)),
-    options: () => ({ crossRegions: true }),
-    isUsed: ({ snapshot }, plan) => changesRegion(snapshot, plan),
-    isPassedOnOnlyIfUsed: true,
-    risk: () =>
-      'Pods move to another region or cloud, away from any databases, buckets, registries and identities that the dump does not show.',
-  },
+  REGION_BORDER,
   {
     id: 'instance-types',
     title: 'Cheaper instance types',
@@ -137,12 +101,6 @@ export const STEPS: readonly StepRule[] = [
 function oneTypePerGroup({ snapshot, options }: PlanRequest): StepOptions {
   const hasGroups = snapshot.alternatives?.offers.some(({ pool: { labels = {} } }) => !(NODE_POOL in labels));
   return hasGroups && !options.openable?.length && !options.typesPerGroup ? { typesPerGroup: 1 } : {};
-}
-
-function changesRegion(snapshot: Snapshot, plan: Plan): boolean {
-  const { nodes } = inForce(snapshot, plan.options, targetNodes(plan));
-  const sides = new Map(nodes.map(({ name, labels }) => [name, labels?.[REGION_SIDE]]));
-  return plan.slots.some(({ moves }) => moves.some(({ from, to }) => sides.get(from) !== sides.get(to)));
 }
 
 function receivingNodes(snapshot: Snapshot, plan: Plan): Node[] {

@@ -11,6 +11,7 @@ import { drawnRestarts, withKindRules } from '../../generate/kind-rules.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { withNodeRules } from '../../generate/node-rules.ts';
 import { routedPathSnapshot, withPaths, withRoutedHops } from '../../generate/paths.ts';
+import { drawnLevels, withPlaces } from '../../generate/places.ts';
 import { withPodRules } from '../../generate/pod-rules.ts';
 import { PREFERENCE_PRICES, withPreferences } from '../../generate/preferences.ts';
 import { type Random, random } from '../../generate/random.ts';
@@ -53,7 +54,9 @@ function question(seed: number): { draw: Random; snapshot: Snapshot; options: Op
   const chained = seed % 4 === 3 ? withPaths(busy, seed) : busy;
   const linked = seed % 4 === 3 && seed % 5 < 3 ? withRoutedHops(chained, seed) : chained;
   const hasBandwidth = seed % 5 === 4;
-  const snapshot = hasBandwidth ? withBandwidth(linked, seed) : linked;
+  const limited = hasBandwidth ? withBandwidth(linked, seed) : linked;
+  const isPlaced = seed % 6 === 3;
+  const snapshot = isPlaced ? withPlaces(limited, seed) : limited;
   const latencyIn = draw.pick(['end', 'slots', 'copies'] as const);
   const alpha = draw.chance(0.5) ? { alpha: draw.pick([0, '0.25', 1]) } : {};
   const objective = draw.chance(0.4)
@@ -68,6 +71,7 @@ function question(seed: number): { draw: Random; snapshot: Snapshot; options: Op
       strategy: 'heuristic',
       savingCurve: seed % 2 === 1,
       keepSpread: draw.chance(0.25),
+      ...(isPlaced && { keepSpread: true, ...drawnLevels(snapshot, seed) }),
       ...(hasKinds && draw.chance(0.9) && drawnRestarts(seed)),
       ...(isDatabase && { allowRecreate: true, keepMajority: true }),
       ...(seed % 8 === 5 && { exclude: drawnExclusion(draw, snapshot) }),

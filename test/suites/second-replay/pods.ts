@@ -40,7 +40,8 @@ export function podBreaches({ snapshot, options, replicas, slots }: Deployed, ad
       outvoted(slot, groupsIn(snapshot, replicas), nodes, (subject, excess) =>
         add('keep-majority', i + 1, subject, excess),
       );
-    if (options.keepSpread) gathered(slot, replicas, nodes, (subject) => add('keep-spread', i + 1, subject));
+    if (options.keepSpread)
+      gathered(slot, replicas, nodes, options, (subject) => add('keep-spread', i + 1, subject));
   }
 }
 
@@ -187,15 +188,21 @@ function gathered(
   { happened, after }: SlotReplay,
   replicas: readonly Replica[],
   nodes: ReadonlyMap<string, Node>,
+  { spreadLevel = 'zone', spreadExceptions = [] }: Deployed['options'],
   found: (subject: string) => void,
 ): void {
+  // The drawn nodes state their regions and clouds.
   const kinds = {
     nodes: (node: string) => node,
     zones: (node: string) => zoneName(nodes.get(node)),
+    regions: (node: string) => nodes.get(node)?.region,
+    clouds: (node: string) => nodes.get(node)?.cloud,
   };
+  const countOf = (level: string): number => Object.keys(kinds).indexOf(`${level}s`) + 1;
   for (const workload of new Set(happened.map(({ replica }) => replica.workload))) {
     const mine = replicas.filter((replica) => replica.workload === workload);
-    for (const [kind, of] of Object.entries(kinds)) {
+    const own = spreadExceptions.find((each) => each.workload === workload)?.level ?? spreadLevel;
+    for (const [kind, of] of Object.entries(kinds).slice(0, Math.min(countOf(own), countOf(spreadLevel)))) {
       const then = new Set(mine.map((replica) => of(replica.origin)));
       const now = new Set(mine.map((replica) => of(after.get(replica) as string)));
       if (now.size < Math.min(2, then.size)) found(`${workload} ${kind}`);

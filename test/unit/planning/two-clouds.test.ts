@@ -8,7 +8,7 @@ import { withZoneLatency } from '../../../client/cluster/network.ts';
 import { plan as command } from '../../../client/commands/plan.ts';
 import { plan } from '../../../client/library.ts';
 import { screenTop } from '../../../client/terminal/first-screen.ts';
-import { regionsOfLocations, statedRegion } from '../../../src/model/network/regions.ts';
+import { regionsOfLocations } from '../../../src/model/places/region-names.ts';
 import { withDefaults } from '../../../src/model/request/defaults.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { stillHolds } from '../../../src/rules/later-check.ts';
@@ -111,7 +111,7 @@ test.each([
     snapshotOf(list(...nodes, apps('a b c'))),
     new Pseudonyms({ 'anon-label-000001': 'web' }),
   );
-  const [a, b, c] = hidden.nodes.map(statedRegion);
+  const [a, b, c] = hidden.nodes.map(({ region }) => region);
   expect([a === b, a === c]).toEqual([true, false]);
   expect(JSON.stringify(hidden)).not.toMatch(/us-east|us-central|m5\.|e2-|aws|google/i);
 });

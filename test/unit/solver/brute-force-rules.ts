@@ -4,6 +4,7 @@ import type { Engine } from '../../../src/solver/highs.ts';
 import { drawnChoices } from '../../generate/choices.ts';
 import { drawnRestarts, withKindRules } from '../../generate/kind-rules.ts';
 import { withNodeRules } from '../../generate/node-rules.ts';
+import { drawnLevels, placedSnapshot } from '../../generate/places.ts';
 import { withPodRules } from '../../generate/pod-rules.ts';
 import { withSpreadRules } from '../../generate/spread-rules.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
@@ -24,8 +25,12 @@ export const FIRST_MIXED = 20_000;
 /** Those in which topology spread binds. */
 export const FIRST_SPREAD = 30_000;
 
+/** Those in which the spread over regions and clouds binds. */
+export const FIRST_LEVELS = 35_000;
+
 /** Rules about pods, kinds of workloads and nodes: each alone or with others, as all together leave little to move. */
 function mixedInstance(i: number): Snapshot {
+  if (i >= FIRST_LEVELS) return placedSnapshot(i);
   let snapshot = i % 3 === 2 ? tightSnapshot(i) : tinySnapshot(i);
   if (i >= FIRST_SPREAD) return withSpreadRules(i % 5 === 0 ? withKindRules(snapshot, i) : snapshot, i);
   if (i % 7 === 0) snapshot = withNodeRules(snapshot, i);
@@ -40,6 +45,7 @@ function mixedOptions(i: number, snapshot: Snapshot): Options {
     latencyIn: LATENCY_MODES[i % 3],
     ...((i % 5 !== 0 || i % 2 === 0) && drawnRestarts(i)),
     keepSpread: i >= FIRST_SPREAD ? i % 4 === 0 : i % 4 > 0,
+    ...(i >= FIRST_LEVELS && { keepSpread: true, ...drawnLevels(snapshot, i) }),
     ...(budgets && i % 3 === 1 && { budgets }),
     ...(i % 11 === 5 && { maxSlots: 2 }),
     workLimit: 250_000_000,

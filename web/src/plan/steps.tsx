@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import type { Report, RequestChange, Step } from '../../../src/planning/report/format.ts';
 import { stepsFor } from '../../../src/planning/report/reader.ts';
 import { settingNames } from '../../../src/planning/report/setting-names.ts';
-import { addedBy, fruitlessText, markedTitle } from '../../../src/planning/report/steps.ts';
+import { addedBy, fruitlessText, ladderTitle } from '../../../src/planning/report/steps.ts';
 import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
 import { Card, List } from '../ui/parts.tsx';
 
@@ -37,15 +37,15 @@ export function Steps({
     const share = today > 0 ? Math.min(100, (100 * Number(monthlyCost)) / today) : 100;
     return (
       <li key={id}>
-        <strong>{step === first ? 'This plan' : `+ ${markedTitle(step, report)}`}</strong>
+        <strong>{step === first ? 'This plan' : ladderTitle(step, report)}</strong>
         <div class="amounts">
           <i class="cost" style={`--cost:${share}%`} />
           <span>
             <strong class={Number(monthlySaving) > 0 ? 'good' : ''}>
               Saves {roughly(monthlySaving)} {currency} a month
             </strong>
-            {adds && `, ${roughly(adds)} more than the step before`}, leaving {roughly(monthlyCost)}; gap{' '}
-            {percent(gap)}
+            {adds && `, ${roughly(adds)} more than ${step.standsAlone ? 'this plan' : 'the step before'}`},
+            leaving {roughly(monthlyCost)}; gap {percent(gap)}
           </span>
           {step !== first && (
             <span class="muted">
@@ -64,7 +64,10 @@ export function Steps({
     );
   };
   return (
-    <Card title="What else could be saved" hint="Each step includes those above it, and is a checked plan.">
+    <Card
+      title="What else could be saved"
+      hint="Each step is a checked plan. One with a plus includes those above it."
+    >
       <ol class="steps">{[first, ...further.filter((step) => step.status === 'saves')].map(row)}</ol>
       {isLoading && (
         <p role="status" class="muted busy">

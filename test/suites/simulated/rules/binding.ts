@@ -32,6 +32,7 @@ interface Temptation {
 const fill = (node: string, millicores: number) => (scene: Scene) =>
   scene.start('late', node, millicores, PINNED);
 const arrive = (more?: Apps[string][2]) => (scene: Scene) => scene.start('late', 'aa', 500, more);
+const inRegion = (name: string) => ({ 'topology.kubernetes.io/region': name });
 const SLOW = /found no way.*latency/;
 const UPLINK = { ...network(), bandwidth: { uplinks: [{ node: 'c', megabitsPerSecond: 12 }] } };
 const PATH = {
@@ -92,6 +93,19 @@ const CASES: Partial<Record<string, readonly Temptation[]>> = {
     },
   ],
   keepSpread: [{ apps: { ...SHOP, web: ['ac'] }, flags: [], says: /found no way.*shop\/web/ }],
+  spreadLevel: [
+    {
+      nodes: {
+        a: [5, 0, inRegion('far')],
+        b: [1, 0, inRegion('far')],
+        c: [1, 1, inRegion('near')],
+        d: [1, 2, inRegion('near')],
+      },
+      apps: { web: ['ad'], log: ['bcd', 1000, PINNED] },
+      flags: [],
+      says: /found no way.*single region/,
+    },
+  ],
   keepZoneBalance: [
     {
       nodes: ZONED,
