@@ -1,7 +1,7 @@
 /** A compliance rule that matches nothing is probably misspelt, and protects nothing. */
 import { noWorkload } from '../input/pairs.ts';
 import type { InputError } from '../input-error.ts';
-import { isAbout } from '../options/compliance-scope.ts';
+import { allowanceIn, isAbout } from '../options/compliance-scope.ts';
 import type { ComplianceRule } from '../snapshot/compliance.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import type { Mistake } from './mistake.ts';
@@ -16,6 +16,7 @@ export function unmatchedRules(
   snapshot: Snapshot,
   rules: readonly ComplianceRule[] = snapshot.compliance ?? [],
 ): UnmatchedRule[] {
+  if (rules.length === 0) return [];
   const { nodes, workloads } = snapshot;
   const allowsNode = allowanceIn(snapshot);
   const known = new Set(workloads.map(workloadKey));
