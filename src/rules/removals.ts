@@ -2,7 +2,7 @@
 import { goalOf } from '../model/options/goals.ts';
 import { nodesToRemove } from '../model/plan/removable.ts';
 import type { Plan } from '../model/plan.ts';
-import { retentions } from '../model/scheduling/retentions.ts';
+import { type Retention, retentions } from '../model/scheduling/retentions.ts';
 import { occupiedNodes } from '../model/snapshot/placement.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
@@ -11,7 +11,7 @@ import { movesOf } from './slot-check.ts';
 /** A drain or a network policy may empty a node that must stay, because its purpose does not need the removal. */
 export function forbiddenRemovals(plan: Plan, latest: Snapshot): Violation[] {
   const { options, slots, returnable } = plan;
-  const retained = retentions(latest, options);
+  const retained = laterRetentions(latest, options);
   const emptied = goalOf(options) === 'network' ? [] : nodesToRemove(plan);
   const filled = new Set(movesOf(slots).map(({ to }) => to));
   // Plans before version 0.6 list excluded nodes as returnable.
@@ -27,5 +27,13 @@ export function forbiddenRemovals(plan: Plan, latest: Snapshot): Violation[] {
 /** Those of the plan's nodes that are empty now, and may go. */
 export function removableNow(plan: Plan, latest: Snapshot): string[] {
   const idle = new Set(latest.nodes.map(({ name }) => name)).difference(occupiedNodes(latest));
-  return [...new Set(nodesToRemove(plan)).intersection(idle).difference(retentions(latest))].sort();
+  return [...new Set(nodesToRemove(plan)).intersection(idle).difference(laterRetentions(latest))].sort();
+}
+
+/** A spot pool keeps its last node only if it has no pods when a plan is made. The plan's own moves may have emptied it. */
+function laterRetentions(latest: Snapshot, options?: Plan['options']): Map<string, Retention> {
+  const found = retentions(latest, options);
+  for (const { name, capacityType } of latest.nodes)
+    if (capacityType === 'spot' && found.get(name)?.cause === 'tainted-pool') found.delete(name);
+  return found;
 }

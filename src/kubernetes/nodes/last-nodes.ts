@@ -4,7 +4,7 @@ import { type JsonRecord, recordAt } from '../../input/record.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { mismatchOf, requiredTerms } from '../../model/scheduling/node-selection.ts';
 import { retained } from '../../model/scheduling/retentions.ts';
-import { byName } from '../../model/snapshot/placement.ts';
+import { byName, occupiedNodes } from '../../model/snapshot/placement.ts';
 import { withFacts } from '../../model/snapshot/with-facts.ts';
 import type { Node, Snapshot, Workload } from '../../model/snapshot.ts';
 import { groupOfNode } from '../groups/templates.ts';
@@ -42,17 +42,20 @@ export function poolTitle({ labels, taints }: Pick<ClusterNode, 'labels' | 'tain
  * The choice ignores prices and passing pins, so that a run makes the same one.
  * @param services undefined if a live cluster's cannot be read, so that they may include a load balancer
  * @param isRefilled whether an autoscaler adds a node like this one when a pod needs it
+ * @param isObserved whether a check or a run reads the cluster. Its plan may have emptied a spot pool.
  */
 export function withLastNodes(
   snapshot: Snapshot,
   nodes: readonly ClusterNode[],
   services: readonly JsonRecord[] | undefined,
   isRefilled: (node: ClusterNode) => boolean,
+  isObserved = false,
 ): Snapshot {
   const reasons = new Map(snapshot.nodes.map(({ name, removableReason }) => [name, removableReason]));
   // Virtual nodes lack the labels of their region.
   const machines = nodes.filter(({ name }) => reasons.get(name) !== 'virtual');
-  const pools = snapshot.facts?.ignoresTaintedPools ? [] : taintedPools(machines, isRefilled);
+  const occupied = isObserved ? undefined : occupiedNodes(snapshot);
+  const pools = snapshot.facts?.ignoresTaintedPools ? [] : taintedPools(machines, isRefilled, occupied);
   const sets = [...pools, ...regionWorkers(machines, services, reasons)];
   if (sets.length === 0) return snapshot;
   const staying = new Set(
@@ -81,8 +84,16 @@ export function withLastNodes(
   return withFacts({ ...snapshot, nodes: marked }, { needs: [...(snapshot.facts?.needs ?? []), ...needs] });
 }
 
-/** A taint reserves a pool for pods that may come later, such as CI jobs. Spot nodes may go at any time anyway. */
-function taintedPools(nodes: readonly ClusterNode[], isRefilled: (node: ClusterNode) => boolean): NodeSet[] {
+/**
+ * A taint reserves a pool for pods that may come later, such as CI jobs. A spot pool that has pods needs no such node:
+ * they either keep one themselves, or show that they can do without the pool.
+ * @param occupied the nodes that have pods. Without it, no spot pool keeps a node.
+ */
+function taintedPools(
+  nodes: readonly ClusterNode[],
+  isRefilled: (node: ClusterNode) => boolean,
+  occupied?: ReadonlySet<string>,
+): NodeSet[] {
   const reserving = ({ taints }: ClusterNode): ClusterNode['taints'] =>
     taints.filter(
       ({ key, effect }) => effect !== 'PreferNoSchedule' && !STATE_TAINT.test(key) && !isStartupTaint(key),
@@ -90,11 +101,11 @@ function taintedPools(nodes: readonly ClusterNode[], isRefilled: (node: ClusterN
   const tainted = nodes.filter((node) => reserving(node).length > 0);
   return [...Map.groupBy(tainted, (node) => poolTitle({ labels: node.labels, taints: reserving(node) }))]
     .filter(([, members]) => !members.some(isRefilled))
-    .map(([title, members]) => ({
-      code: 'tainted-pool',
-      subject: `the pool ${title}`,
-      members: members.filter(({ capacityType }) => capacityType !== 'spot'),
-    }));
+    .map(([title, members]) => {
+      const lasting = members.filter(({ capacityType }) => capacityType !== 'spot');
+      const isIdleSpot = lasting.length === 0 && occupied && !members.some(({ name }) => occupied.has(name));
+      return { code: 'tainted-pool', subject: `the pool ${title}`, members: isIdleSpot ? members : lasting };
+    });
 }
 
 /** A cloud's load balancer sends only to workers in its own region. */

@@ -114,7 +114,8 @@ const FEATURES: ((draft: Draft, draw: Random) => void)[] = [
     objects.push({ apiVersion: 'karpenter.sh/v1', kind: 'NodePool', metadata: { name: 'main' }, spec });
     objects.push(...deployment('karpenter', ['n5'], { labels: { 'app.kubernetes.io/name': 'karpenter' } }));
   },
-  ({ objects }) => objects.push(...app('cache', ['n0', 'n5'], { volumes: [{ name: 'tmp', emptyDir: {} }] })),
+  ({ objects }) =>
+    objects.push(...app('cache', ['n0', 'n5'], { volumes: [{ name: 'cache', emptyDir: {} }] })),
   ({ objects }, draw) => objects.push(...FUTURE_PODS.sleeping('later', draw.pick([2, 8]), 2)),
   ({ objects }) =>
     objects.push({

@@ -76,7 +76,7 @@ describe('a StatefulSet', () => {
   });
 
   test('is pinned by an emptyDir, while a Deployment moves with a warning', async () => {
-    const spec = { volumes: [{ name: 'tmp', emptyDir: {} }] };
+    const spec = { volumes: [{ name: 'cache', emptyDir: {} }] };
     const { moves: none, answer } = await planned(
       list(nodes, statefulSet('db', ['n1'], { spec })),
       PRICES,
@@ -138,7 +138,7 @@ describe('a single-node claim', () => {
 
 describe('the emptyDir setting', () => {
   const on = (medium?: string) => ({
-    spec: { volumes: [{ name: 'tmp', emptyDir: { ...(medium && { medium }) } }] },
+    spec: { volumes: [{ name: 'cache', emptyDir: { ...(medium && { medium }) } }] },
   });
   const outcome = async (objects: Json[], emptyDirs?: 'by-owner' | 'move' | 'stay') => {
     const { moves, answer } = await planned(list(nodes, objects), PRICES, ALLOWED, { emptyDirs });

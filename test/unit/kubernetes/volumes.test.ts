@@ -11,7 +11,7 @@ const web = (volume: Json = { persistentVolumeClaim: { claimName: 'c' } }) =>
     spec: {
       containers: [{ name: 'm', resources: { requests: { cpu: '1' } } }],
       nodeName: 'n1',
-      volumes: [{ name: 'emptyDir' in volume ? 'tmp' : 'v', ...volume }],
+      volumes: [{ name: 'emptyDir' in volume ? 'cache' : 'v', ...volume }],
     },
   });
 
@@ -208,7 +208,10 @@ test('losing an emptyDir gets a warning, unless it is in memory', async () => {
   expect(await warned({ emptyDir: {} })).toBe(1);
   expect(await warned({ emptyDir: { medium: 'Memory' } })).toBe(0);
   expect(
-    await warned({ emptyDir: {} }, { 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp' }),
+    await warned(
+      { emptyDir: {} },
+      { 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'cache' },
+    ),
   ).toBe(0);
   expect(await warned({ emptyDir: {} }, { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' })).toBe(
     0,

@@ -10,7 +10,7 @@ import { deployment, list, pod } from '../kubernetes/objects.ts';
 const { file, report, restow } = harness();
 const scratch = {
   spec: {
-    volumes: [{ name: 'tmp', emptyDir: {} }],
+    volumes: [{ name: 'cache', emptyDir: {} }],
     containers: [{ name: 'main', ports: [{ containerPort: 80 }] }],
   },
 };

@@ -386,11 +386,10 @@ describe('an idle pool with a taint', () => {
     expect((await reportOn(ending)).nodesToRemove).toEqual(['old']);
   });
 
-  test('goes if it is spot, autoscaled or released', async () => {
+  test('goes if it is autoscaled or released', async () => {
     const [released] = aws('ci-1', { spec });
     Object.assign(released['metadata'] as object, { annotations: { 'restow.dev/removable': 'true' } });
     for (const result of [
-      await reportOn(aws('ci-1', { spec, labels: { 'eks.amazonaws.com/capacityType': 'SPOT' } })),
       await reportOn(aws('ci-1', { spec, labels: { [POOL]: 'main' } }), nodePool()),
       await reportOn([released]),
     ])

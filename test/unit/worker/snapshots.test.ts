@@ -27,7 +27,7 @@ test('a cluster becomes a snapshot, and the snapshot a plan, in two requests', a
   expect(answer.status).toBe(200);
   const plan = await answer.json<Plan>();
   expect(plan.warnings).toContainEqual(
-    expect.objectContaining({ code: 'conversion', message: expect.stringContaining('emptyDir') }),
+    expect.objectContaining({ code: 'conversion', message: expect.stringContaining('Terminating pods') }),
   );
   expect(plan.status).toBe('optimal');
   expect(Number(plan.cost.saved)).toBeGreaterThan(0);

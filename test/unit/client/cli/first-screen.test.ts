@@ -10,7 +10,7 @@ import { big, harness, NO_RESERVE, priced, REGION, small, TYPE, web } from './ha
 
 const { file, restow, report } = harness(NO_RESERVE);
 const { restow: withReserve } = harness();
-const scratch = { spec: { volumes: [{ name: 'tmp', emptyDir: {} }] } };
+const scratch = { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } };
 const service = (name: string) => ({
   apiVersion: 'v1',
   kind: 'Service',
@@ -64,7 +64,7 @@ function messyCluster(seed: number) {
 
 test("the example's screen has the bill, the risk, the further savings and the next command", async () => {
   expect(await screenOf('examples/cluster/objects.json', '--work-limit', '200000')).toMatch(
-    /^Save about [\d,]+ USD a month \(\d+ %\): 3,170 today → [\d,]+, at estimated prices\n.*! \d+ pods .*emptyDir data.*These steps raise the saving to.*--catalog.*Already wrong: no room for 1 pending pod.*restow apply plan.json\n$/s,
+    /^Save about [\d,]+ USD a month \(\d+ %\): 3,170 today → [\d,]+, at estimated prices\n.*! Not Ready.*These steps raise the saving to.*--catalog.*Already wrong: no room for 1 pending pod.*restow apply plan.json\n$/s,
   );
 });
 

@@ -163,7 +163,7 @@ test('the steps give a node group one new type, and say what a free mix adds', a
 });
 
 test('the flags of the step for restarts give its plan, on a type that only the unpinned pod needs', async () => {
-  const scratch = { volumes: [{ name: 'tmp', emptyDir: {} }] };
+  const scratch = { volumes: [{ name: 'cache', emptyDir: {} }] };
   const dump = file(
     list(
       machine('n1', 'r6i.16xlarge', { [GROUP]: 'shop' }),
