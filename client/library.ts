@@ -15,12 +15,13 @@ import { inherited, withLeftOut } from '../src/model/options/inherit.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan, PlanClaim } from '../src/model/plan.ts';
 import { withoutUnknown } from '../src/model/read-plan.ts';
-import { type PlanRequest, readCheck, readPlanRequest } from '../src/model/read-request.ts';
+import { type PlanRequest, readCheck, readPlanRequest, readUnpriced } from '../src/model/read-request.ts';
 import { mistakesIn } from '../src/model/request/refuse-mistakes.ts';
 import { type Snapshot, Snapshot as SnapshotSchema } from '../src/model/snapshot.ts';
 import { ErrorList } from '../src/model/values/error-list.ts';
 import { isRecord } from '../src/model/values/records.ts';
 import { holdsSnapshot } from '../src/planning/input.ts';
+import { needsOffers, withPlannedEstimates } from '../src/planning/prepare-snapshot.ts';
 import type { Report } from '../src/planning/report/format.ts';
 import { createReport } from '../src/planning/report/report.ts';
 import { type RequestSettings, type Sources, toCluster, toRequest } from '../src/planning/request.ts';
@@ -67,7 +68,10 @@ export class InvalidInputError extends Error {
 
 /** A checked plan. The same input gives the same plan. @throws InvalidInputError */
 export async function plan(input: Input, options?: Options): Promise<Plan> {
-  const request = valid(readPlanRequest(requestOf(input, options)));
+  const stated = requestOf(input, options);
+  const cluster = needsOffers(stated.snapshot) && valid(readUnpriced(stated));
+  const asked = cluster ? attempt(() => toRequest({ cluster }, { options: stated.options })) : stated;
+  const request = valid(readPlanRequest(asked));
   return planValid(valid(mistakesIn(request) ?? request));
 }
 
@@ -102,7 +106,7 @@ export function check(
     const errors = known.errors.map((error) => ({ ...error, pointer: `/plan${error.pointer}` }));
     throw new InvalidInputError({ ...known, errors });
   }
-  const request = valid(readCheck({ ...requestOf(input, options), plan: known.plan }));
+  const request = valid(readCheck(withPlannedEstimates({ ...requestOf(input, options), plan: known.plan })));
   return checkWithWarnings(request.snapshot, request.options, request.plan);
 }
 

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { registerHooks } from 'node:module';
 
 const EDITS: readonly (readonly [file: string, from: string, to: string])[] = [
-  ['groups/price-levels.ts', 'SAFETY_MARGIN = 1.2', 'SAFETY_MARGIN = 1'],
+  ['prices/price-levels.ts', 'SAFETY_MARGIN = 1.2', 'SAFETY_MARGIN = 1'],
   // Spot estimates keep their distance from on-demand ones.
-  ['groups/price-levels.ts', '1 / SAFETY_MARGIN', '1 / 1.2'],
-  ['groups/catalog.ts', 'new SpotSeries(workers)', 'undefined'],
+  ['prices/price-levels.ts', '1 / SAFETY_MARGIN', '1 / 1.2'],
+  ['groups/catalog.ts', 'new SpotSeries(region.nodes)', 'undefined'],
 ];
 
 /** Loads the modules that build offers, with the edits. Fails if they are loaded already, or have changed. */
@@ -24,7 +24,7 @@ export async function loadWithoutCaution(load: (path: string) => Promise<unknown
       return loaded;
     },
   });
-  await load('src/kubernetes/groups/catalog.ts');
+  await load('src/planning/alternatives.ts');
   hooks.deregister();
   assert.deepEqual([...pending], []);
 }

@@ -1,6 +1,6 @@
-import type { CostSample } from '../../src/kubernetes/prices.ts';
 import { ErrorList } from '../../src/model/values/error-list.ts';
 import { readAnswer } from '../../src/network/prometheus.ts';
+import type { CostSample } from '../../src/prices/sources.ts';
 import { Failure } from '../terminal/failure.ts';
 import { query, textAt, withoutCredentials } from './prometheus.ts';
 

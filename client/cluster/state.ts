@@ -6,6 +6,7 @@ import type { PlanClaim } from '../../src/model/plan.ts';
 import { plannedPlaces } from '../../src/model/warnings/future-places.ts';
 import { withGroupLabels } from '../../src/planning/prepare.ts';
 import { type ConversionSettings, toObservedCluster } from '../../src/planning/request.ts';
+import type { PriceBook } from '../../src/prices/format.ts';
 import { Failure } from '../terminal/failure.ts';
 import { objectErrorText } from '../terminal/input-errors.ts';
 import type { Collected } from './collect.ts';
@@ -31,7 +32,7 @@ export interface ClusterState extends ClusterSnapshot {
  */
 export function read(
   collected: Collected,
-  settings: Given & ConversionSettings,
+  settings: Given & PriceBook & ConversionSettings,
   title: string,
   addOns: readonly JsonRecord[] = [],
 ): ClusterState {

@@ -13,7 +13,6 @@ import { conversionOf } from '../cluster/flags.ts';
 import { seenForPlanning } from '../cluster/source.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
-import { Failure } from '../terminal/failure.ts';
 import { oneOf, UsageError } from '../terminal/flags.ts';
 import { invalidRequest } from '../terminal/input-errors.ts';
 import { withFlagNames } from '../terminal/request-arguments.ts';
@@ -38,17 +37,13 @@ export async function readRequest(
   const settings = {
     ...conversionOf(values),
     ...{ spot, arm, rightSize: values['right-size'], catalog: catalog === undefined ? undefined : true },
+    isFinal: true,
     // Options of the wrong form are refused below, by the names of their flags.
     options: Options.safeParse(chosen).success ? chosen : {},
   };
   const cluster = await seenForPlanning(values, terminal, settings, { manifests, deferOffers });
   if (manifests && cluster.origin === 'snapshot')
     throw new UsageError('--add needs a dump or a cluster, not a snapshot');
-  if (cluster.origin === 'snapshot' && values.catalog)
-    throw new Failure(
-      '--catalog FILE needs a dump or a cluster. For a snapshot, set options.openable in the file.',
-      2,
-    );
   const unsupported =
     cluster.origin === 'cluster'
       ? await (await import('../execute/plan/capabilities.ts')).unsupportedIn(await connect(values), cluster)

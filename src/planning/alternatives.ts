@@ -7,15 +7,14 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { ReadError } from '../input/read-error.ts';
 import type { JsonRecord } from '../input/record.ts';
 import { buildCatalog } from '../kubernetes/groups/catalog.ts';
+import { type Hardware, hardwareOfDump } from '../kubernetes/groups/hardware.ts';
+import { inventoryOf, quantities } from '../kubernetes/groups/inventory.ts';
 import { nodeTemplates, readNodes } from '../kubernetes/groups/templates.ts';
-import type { Amounts } from '../kubernetes/input/amounts.ts';
 import type { SpecialKind } from '../kubernetes/machines/machine-type.ts';
 import { spotSaid } from '../kubernetes/pins/annotations.ts';
-import type { ClusterSnapshot, Given } from '../kubernetes/to-snapshot.ts';
+import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';
 import { SPOT_SERIES } from '../kubernetes/warnings.ts';
-import { formatDecimal } from '../model/decimal.ts';
 import { LIMITS } from '../model/limits.ts';
-import { NANO_EXPONENT } from '../model/quantity.ts';
 import type { OfferNote } from '../model/snapshot/causes.ts';
 import {
   type Alternatives,
@@ -24,21 +23,22 @@ import {
   type OfferKind,
 } from '../model/snapshot/cluster-facts.ts';
 import { countReplicas } from '../model/snapshot/placement.ts';
-import { DEFAULT_CURRENCY, type Snapshot, workloadKey } from '../model/snapshot.ts';
+import { type Snapshot, workloadKey } from '../model/snapshot.ts';
+import type { PriceBook } from '../prices/format.ts';
+import { offerPricing } from '../prices/offer-prices.ts';
 import type { ObjectIndex } from './object-index.ts';
 import { withoutPins } from './solve-request.ts';
 
-export interface CatalogSettings
-  extends Pick<Given, 'prices' | 'currency' | 'nodePrices' | 'nodeTotalHourlyCost'> {
+export interface CatalogSettings extends PriceBook {
   /** The instance types on offer. Default: those of `prices`, or without any the built-in ones. */
-  catalog?: Pick<Given, 'prices' | 'currency'> | undefined;
+  catalog?: PriceBook | undefined;
   /** Kinds of instance types to offer beside the ordinary ones. */
   offer?: readonly SpecialKind[] | undefined;
   /** Leaves the offers out, and gets the function that builds them. A plan without new nodes need not wait for that. */
   deferOffers?: ((build: () => Offers) => void) | undefined;
 }
 
-export type Offers = Pick<Alternatives, 'offers' | 'limits' | 'notes' | 'offerNotes'>;
+export type Offers = Pick<Alternatives, 'offers' | 'limits' | 'notes' | 'offerNotes' | 'inventory'>;
 
 const MAX_NOTES = 100;
 
@@ -65,43 +65,47 @@ export function alternativesOf(
     ...(onlyCopies.length > 0 && { onlyCopies }),
     ...(spotCandidates.length > 0 && { spotCandidates }),
   };
-  const build = (): Offers => {
-    try {
-      // The step for restarts unpins these, and its flags must lead to the same shortlist of types.
-      return offersOf(withoutPins(cluster.snapshot, restartable), objects, settings, daemonExcess);
-    } catch (error) {
-      if (!(error instanceof ReadError) || settings.catalog) throw error;
-      return { offers: [], ...noteFields([{ code: 'catalog', message: error.message }]) };
-    }
-  };
+  const build = (): Offers =>
+    orNote(settings, () => {
+      const hardware = hardwareOfDump(objects, daemonExcess);
+      const limits = groupLimitsOf(objects.groups, objects.all('Node'));
+      const inventory = inventoryOf(hardware, cluster.snapshot);
+      return {
+        ...offersOf(cluster.snapshot, hardware, restartable, settings),
+        ...(limits.length > 0 && { limits }),
+        ...(inventory && { inventory }),
+      };
+    });
   settings.deferOffers?.(build);
   return { ...(settings.deferOffers ? { offers: [] } : build()), ...workloads };
 }
 
-function offersOf(
+function orNote({ catalog }: CatalogSettings, build: () => Offers): Offers {
+  try {
+    return build();
+  } catch (error) {
+    if (!(error instanceof ReadError) || catalog) throw error;
+    return { offers: [], ...noteFields([{ code: 'catalog', message: error.message }]) };
+  }
+}
+
+/**
+ * The new nodes that a priced snapshot can launch.
+ * @param restartable the step for restarts unpins these, and its flags must lead to the same shortlist of types
+ * @throws ReadError if `settings.catalog` cannot be used
+ */
+export function offersOf(
   snapshot: Snapshot,
-  objects: ObjectIndex,
+  hardware: Hardware,
+  restartable: readonly string[],
   settings: CatalogSettings,
-  daemonExcess?: ReadonlyMap<Pod, bigint>,
 ): Offers {
-  const { prices: rows = [], currency } = settings.catalog ?? settings;
-  const expected = snapshot.currency ?? DEFAULT_CURRENCY;
-  if (currency !== undefined && currency !== expected)
-    throw new ReadError(`the catalog is in ${currency}, the node prices are in ${expected}`);
-  const source = {
-    snapshot,
-    groups: objects.groups,
-    nodes: objects.all('Node'),
-    pods: objects.all('Pod'),
-    daemonSets: objects.all('DaemonSet'),
-    daemonExcess,
-    volumes: objects.all('PersistentVolume'),
-    storageClasses: objects.all('StorageClass'),
-    prices: settings.prices,
-    nodePrices: settings.nodePrices,
-    nodeTotalHourlyCost: settings.nodeTotalHourlyCost,
-    bySite: new Map(),
-  };
+  return orNote(settings, () => buildOffers(withoutPins(snapshot, restartable), hardware, settings));
+}
+
+function buildOffers(snapshot: Snapshot, hardware: Hardware, settings: CatalogSettings): Offers {
+  const { rows, pricesIn } = offerPricing(snapshot, settings, settings.catalog);
+  const source = { snapshot, hardware, pricesIn, bySite: new Map() };
   const notes = new Map<string, OfferNote>();
   const special = Object.fromEntries((settings.offer ?? []).map((kind) => [kind, true]));
   const found = OFFER_KINDS.map((kind) => {
@@ -113,7 +117,6 @@ function offersOf(
     return [kind, buildCatalog(rows, source, note, request).offers] as const;
   });
   const offers = new Map<string, Offer>();
-  const limits = groupLimitsOf(objects.groups, source.nodes);
   for (const [kind, some] of found)
     for (const { pool, template, capacity, isEstimated } of some) {
       if (offers.has(pool.name)) continue;
@@ -127,7 +130,6 @@ function offersOf(
     }
   return {
     offers: [...offers.values()],
-    ...(limits.length > 0 && { limits }),
     ...noteFields([...notes.values()]),
   };
 }
@@ -160,15 +162,6 @@ function noteFields(all: readonly OfferNote[]): Pick<Offers, 'notes' | 'offerNot
     .slice(0, MAX_NOTES)
     .map((note) => ({ ...note, message: note.message.slice(0, 2_000) }));
   return all.length > 0 ? { notes: offerNotes.map(({ message }) => message), offerNotes } : {};
-}
-
-function quantities(amounts: Amounts): Record<string, string> {
-  return Object.fromEntries(
-    Array.from(amounts, ([resource, nanos]) => [
-      resource,
-      nanos > 0n ? formatDecimal(nanos, NANO_EXPONENT) : '0',
-    ]),
-  );
 }
 
 /** Workloads that only this pin holds. A quota is read only for movable pods, so its namespace is left out. */

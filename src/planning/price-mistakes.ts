@@ -1,7 +1,7 @@
 /** The likely mistakes in the prices that a person gave for a cluster. */
 import { builtInType } from '../kubernetes/machines/built-in.ts';
+import { folded } from '../kubernetes/machines/names.ts';
 import type { ClusterNode } from '../kubernetes/nodes/node.ts';
-import { folded, type PriceSources, Prices } from '../kubernetes/prices.ts';
 import { Warnings } from '../kubernetes/warnings.ts';
 import type { Mistake } from '../model/mistakes/mistake.ts';
 import {
@@ -12,6 +12,7 @@ import {
   trafficInCents,
 } from '../model/mistakes/prices.ts';
 import type { Snapshot } from '../model/snapshot.ts';
+import { type PriceSources, Prices } from '../prices/sources.ts';
 import type { CatalogSettings } from './alternatives.ts';
 
 export interface PriceSettings extends PriceSources, Pick<CatalogSettings, 'catalog'> {

@@ -19,13 +19,13 @@ import type { Snapshot } from '../model/snapshot.ts';
 import { ErrorList } from '../model/values/error-list.ts';
 import type { PriceBook } from '../prices/format.ts';
 import { noticeWarnings, observeCluster, prepareCluster, type Settings } from './prepare.ts';
-import { withPrices } from './reprice.ts';
+import { needsOffers, prepareSnapshot } from './prepare-snapshot.ts';
 import { settledPrices } from './settled-prices.ts';
 import { LIFTED_LATER, type Permissions, withPermissions } from './solve-request.ts';
 
 /** How a cluster's objects are read. A run's journal stores these beside the prices. */
 export type ConversionSettings = Pick<
-  Given,
+  Settings,
   'estimatePrices' | 'unpin' | 'ignoresFaults' | 'emptyDirs' | 'crossRegions' | 'plannedPlaces'
 > & {
   /** Whether checks and runs read the metrics API again, because the plan was made with usage. */
@@ -38,6 +38,8 @@ export interface RequestSettings
     Pick<Settings, 'offer' | 'calls'> {
   /** They are valid in form, or refused together with the request. */
   options?: Options | undefined;
+  /** Whether these are all of a plan's permissions. A snapshot that is saved may get more later. */
+  isFinal?: boolean | undefined;
 }
 
 /** Objects that were read from files. */
@@ -45,7 +47,7 @@ type Dump = Pick<ObjectSet, 'list' | 'partial' | 'notices' | 'missingPods'>;
 /** Objects that were listed from an API server. Only a person's request refuses likely mistakes. */
 type Live = { live: { items: readonly unknown[] }; refusesMistakes?: boolean | undefined };
 
-export interface Sources extends Pick<Settings, 'manifests' | 'notices' | 'deferOffers'> {
+export interface Sources extends Pick<Settings, 'manifests' | 'notices' | 'deferOffers' | 'earlier'> {
   /** A snapshot is valid. */
   cluster: Dump | Live | { snapshot: Snapshot };
   prices?: PriceBook | undefined;
@@ -106,7 +108,6 @@ function convert(sources: Sources, settings: RequestSettings): (ClusterSnapshot 
   const options = { ...settings.options, ...(manifests && { makeRoom: true }) };
   const inOptions = optionsErrors(settings.options ?? {}, ['options']);
   if (inOptions.total > 0) return inDocumentOrder(settings, '', [inOptions]);
-  if ('snapshot' in cluster) return fromSnapshot({ snapshot: cluster.snapshot, options }, sources);
   const permissions = permissionsOf(sources, settings);
   const opensNodes = Boolean(permissions.catalog || settings.spot || settings.arm || options.openable);
   const conversion: Settings = {
@@ -115,19 +116,23 @@ function convert(sources: Sources, settings: RequestSettings): (ClusterSnapshot 
     estimatePrices: settings.estimatePrices ?? true,
     catalog,
     manifests,
-    opensNodes,
+    opensNodes: opensNodes || (settings.isFinal ? false : undefined),
     deferOffers: opensNodes ? undefined : sources.deferOffers,
     pools: nodeSelectorsOf(options),
     holdLocations: options.holdLocations,
-    ...('live' in cluster
-      ? { notices, isLive: true, refusesMistakes: cluster.refusesMistakes }
-      : { notices: [...cluster.notices, ...notices], partial: [...cluster.partial], refusesMistakes: true }),
+    earlier: sources.earlier,
   };
+  if ('snapshot' in cluster)
+    return fromSnapshot({ snapshot: cluster.snapshot, options }, sources, conversion);
+  const origin =
+    'live' in cluster
+      ? { notices, isLive: true, refusesMistakes: cluster.refusesMistakes }
+      : { notices: [...cluster.notices, ...notices], partial: [...cluster.partial], refusesMistakes: true };
   const objects = 'live' in cluster ? cluster.live : cluster.list;
   const errors = new ErrorList();
   const lack = 'live' in cluster ? undefined : lackOf(cluster);
   if (lack) errors.add(['objects'], 'required', () => lack);
-  const converted = lack ? undefined : prepareCluster(objects, conversion, errors);
+  const converted = lack ? undefined : prepareCluster(objects, { ...conversion, ...origin }, errors);
   return converted && errors.total === 0
     ? { ...converted, options }
     : inDocumentOrder({ objects, ...conversion }, '', [errors]);
@@ -163,17 +168,20 @@ function lackOf({ list, missingPods }: Dump): string | undefined {
   return missingPods && missingPodsText(missingPods);
 }
 
+/** A converted snapshot has its prices and offers already, so only new sources change it. */
 function fromSnapshot(
   stated: PlanRequest,
-  { prices }: Sources,
+  { prices, catalog }: Sources,
+  settings: Settings,
 ): (ClusterSnapshot & PlanRequest) | InputErrors {
-  const request = prices ? withPrices(stated, prices) : stated;
-  const checked = prices && readUnpriced({ snapshot: request.snapshot });
+  const isChanged = Boolean(prices ?? catalog ?? settings.offer) || needsOffers(stated.snapshot);
+  const request = isChanged ? prepareSnapshot(stated, settings) : stated;
+  const checked = isChanged && readUnpriced({ snapshot: request.snapshot });
   return checked && 'errors' in checked ? checked : { ...request, warnings: [], immovable: [], pending: [] };
 }
 
 /** The first of these settings that cannot act on a snapshot. A converted one knows which workloads only an emptyDir pins. */
-export function settingForDump({ unpin = [], emptyDirs, offer }: RequestSettings): string | undefined {
-  const given = { unpin: unpin.some((pin) => !LIFTED_LATER.includes(pin)), emptyDirs, offer };
+export function settingForDump({ unpin = [], emptyDirs }: RequestSettings): string | undefined {
+  const given = { unpin: unpin.some((pin) => !LIFTED_LATER.includes(pin)), emptyDirs };
   return Object.entries(given).find(([, value]) => value)?.[0];
 }

@@ -4,9 +4,9 @@ import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { checkLineLengths } from '../input/table-rows.ts';
 import { AWS_NAME } from '../kubernetes/machines/aws.ts';
 import { regionCode } from '../kubernetes/machines/regions.ts';
-import { sustainedUsePercent } from '../kubernetes/machines/sustained-use.ts';
 import { isRecord } from '../model/values/records.ts';
 import { toQuantity } from './cells.ts';
+import { sustainedUsePercent } from './sustained-use.ts';
 
 /** A row of a provider's whole list, with the type named as node labels name it. */
 export function providerRow(row: JsonRecord): JsonRecord {

@@ -7,6 +7,7 @@ import { readCheck } from '../../model/read-request.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { expectedDigest } from '../../model/upgrade/digest.ts';
 import { Violation } from '../../model/violation.ts';
+import { withPlannedEstimates } from '../../planning/prepare-snapshot.ts';
 import { withOptionsInFull } from '../../planning/settings/read.ts';
 import { checkWithWarnings } from '../../reasons/check-warnings.ts';
 import { readBody, readInput, validate } from '../http/body.ts';
@@ -90,7 +91,10 @@ export function checks(app: OpenAPIHono<AppEnv>, { maxBodyBytes }: Pick<Service,
     async (context) => {
       const body = await readBody(context.req.raw, maxBodyBytes);
       const { document } = readInput(body, withOptionsInFull);
-      const { snapshot, options, plan } = validate(withEchoedOptions(document, 'plan'), readCheck);
+      const { snapshot, options, plan } = validate(
+        withEchoedOptions(withPlannedEstimates(document), 'plan'),
+        readCheck,
+      );
       const answer = checkWithWarnings(
         snapshot,
         options,

@@ -3,6 +3,7 @@ import { comparePlans } from '../../comparisons/compare-plans.ts';
 import { compareSnapshots } from '../../comparisons/compare-snapshots.ts';
 import { Comparison, ComparisonRequest } from '../../comparisons/comparison.ts';
 import { readComparison } from '../../comparisons/read-request.ts';
+import { withPlannedEstimates } from '../../planning/prepare-snapshot.ts';
 import { withOptionsInFull } from '../../planning/settings/read.ts';
 import { readBody, readInput, validate } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
@@ -45,7 +46,7 @@ export function comparisons(
     },
     async (context) => {
       const { document } = readInput(await readBody(context.req.raw, maxBodyBytes), withOptionsInFull);
-      const request = validate(document, readComparison);
+      const request = validate(withPlannedEstimates(document, 'first'), readComparison);
       if (request.kind === 'snapshots')
         return context.json(await compareSnapshots(request.first, request.second));
       const { snapshot, options = {}, first, second, secondOptions } = request;

@@ -33,7 +33,7 @@ export const WITH_SCORES = {
 
 const FILES = {
   prices:
-    'Price rows, a price file as an object, or the text of one. Beside a snapshot, they replace the prices that they match.',
+    'Price rows, a price file as an object, or the text of one. Beside a snapshot, they replace the prices that they match, and new nodes are priced again.',
   catalog:
     'Lets the plan add nodes. `true`: of the types in `prices`, or without any the built-in ones. Otherwise a catalog, in the forms of `prices`.',
   network:

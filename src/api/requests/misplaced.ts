@@ -3,7 +3,7 @@ import type { JsonRecord } from '../../input/record.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { invalid } from '../http/body.ts';
 import { JOB_FIELDS } from '../jobs/format.ts';
-import { DUMP_FIELDS, type Fields } from './format.ts';
+import type { Fields } from './format.ts';
 
 const ROUTES: ReadonlyMap<string, string> = new Map([
   ['scores', 'POST /v1/plans, /v1/jobs or /v1/reports'],
@@ -11,8 +11,6 @@ const ROUTES: ReadonlyMap<string, string> = new Map([
   ...['plan', 'workloads'].map((name) => [name, 'POST /v1/scores'] as const),
 ]);
 
-/** A request with a snapshot takes these, or has its own error for them. */
-const BESIDE_SNAPSHOT: readonly string[] = ['warnings', 'unpin', 'emptyDirs', 'offer'];
 const OF_NETWORK: readonly string[] = ['latency', 'paths', 'bandwidth', 'amendCalls'];
 
 /**
@@ -28,10 +26,7 @@ export function refuseMisplaced(body: JsonRecord, own: Fields): void {
 
 function adviceOn(name: string, hasSnapshot: boolean): string | undefined {
   if (ROUTES.has(name)) return `this route does not take this field; send it to ${ROUTES.get(name)}`;
-  if (hasSnapshot && !BESIDE_SNAPSHOT.includes(name)) {
-    if (Object.hasOwn(Snapshot.shape, name)) return 'this field belongs inside "snapshot"';
-    if (Object.hasOwn(DUMP_FIELDS, name))
-      return 'this needs a dump: in a snapshot, each node has its own "pricePerHour"';
-  }
+  if (hasSnapshot && name !== 'warnings' && Object.hasOwn(Snapshot.shape, name))
+    return 'this field belongs inside "snapshot"';
   return OF_NETWORK.includes(name) ? 'this field belongs inside "network"' : undefined;
 }

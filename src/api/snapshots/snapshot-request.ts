@@ -1,7 +1,7 @@
 import { z } from '@hono/zod-openapi';
 import { ReadError } from '../../input/read-error.ts';
 import { BILL_TERMS, PriceRow, SETTINGS } from '../../kubernetes/input/settings.ts';
-import type { ClusterSnapshot, Given } from '../../kubernetes/to-snapshot.ts';
+import type { ClusterSnapshot } from '../../kubernetes/to-snapshot.ts';
 import { AMOUNT_RULES } from '../../model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { field } from '../../model/input/readable.ts';
@@ -12,7 +12,7 @@ import { Snapshot } from '../../model/snapshot.ts';
 import { Money } from '../../model/values/amounts.ts';
 import { ErrorList, kindOf } from '../../model/values/error-list.ts';
 import { NodeName } from '../../model/values/names.ts';
-import { prepareCluster } from '../../planning/prepare.ts';
+import { prepareCluster, type Settings } from '../../planning/prepare.ts';
 
 /** The request format of `POST /v1/snapshots`, and its validation. */
 
@@ -66,7 +66,7 @@ export function readSnapshotRequest(body: unknown): ClusterSnapshot | InputError
   const fields = isObject && objects !== undefined ? { ...(body as object), objects: true } : body;
   checkBody(fields, [], errors);
   const inObjects = new ErrorList();
-  const given = errors.total === 0 ? (fields as Given) : {};
+  const given = errors.total === 0 ? (fields as Settings) : {};
   let answer: ClusterSnapshot | undefined;
   try {
     answer =

@@ -38,11 +38,18 @@ export const PriceRow = z
       .describe(
         'For catalogs: with `on-request`, a burstable, GPU, metal or spot row is offered only if that kind is requested. Default `always`.',
       ),
+    sustainedUse: z
+      .boolean()
+      .optional()
+      .describe(
+        "Whether the price is a list price, from which Google's sustained-use discount is deducted. Default: as the file says.",
+      ),
   })
   .meta({
     id: 'PriceRow',
     description: 'The most specific matching row wins: by `os`, then `zone`, then `region`.',
   });
+export type PriceRow = z.infer<typeof PriceRow>;
 
 /** The billing terms that a price file may contain beside node prices. */
 export const BILL_TERMS = {
@@ -54,7 +61,7 @@ export const BILL_TERMS = {
     .boolean()
     .optional()
     .describe(
-      "Whether the prices are list prices, from which Google's sustained-use discount is deducted. Default: true if all prices are estimated.",
+      "Whether the prices are list prices, from which Google's sustained-use discount is deducted. Default: true only for estimates.",
     ),
 };
 

@@ -62,6 +62,7 @@ export function gpuCards(node: ClusterNode): number {
   // NVIDIA's count is of MIG instances where those are offered as GPUs.
   const devices = stated('nvidia.com/gpu.count') ?? amountOf(/^(?!koordinator).*\/gpu(\.shared)?$/) / clients;
   return (
+    node.gpuCards ??
     cardsOfHami(node) ??
     (amountOf(/^aliyun\.com\/gpu-count$/) || Math.ceil(devices / (MIG_INSTANCES[profile?.[0] ?? ''] ?? 1)))
   );

@@ -28,6 +28,9 @@ export interface ClusterNode {
   readonly capacityType: string;
   /** The raw value of the price annotation or label. */
   readonly statedPrice: string | undefined;
+  /** For a node of a snapshot: its location there, and its physical GPUs. */
+  readonly location?: string | undefined;
+  readonly gpuCards?: number | undefined;
   /** Its shared GPUs, where a snapshot can model them. */
   readonly cards?: {
     readonly ids: readonly string[];
@@ -87,7 +90,8 @@ export function readNode(object: Known<Node>, warnings: Warnings): ClusterNode {
 }
 
 /** Zone names of some clouds repeat in every region (`0`, `1`): then the region comes first. */
-export function locationOf({ region, zone }: ClusterNode): string | undefined {
+export function locationOf({ location, region, zone }: ClusterNode): string | undefined {
+  if (location !== undefined) return location;
   if (zone === undefined) return region;
   return region === undefined || zone.startsWith(region) ? zone : `${region}/${zone}`;
 }

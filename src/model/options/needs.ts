@@ -1,19 +1,24 @@
 /** What each setting needs in order to act. The command, the API and the library all say so if it is missing. */
+
 import { ZONE } from '../scheduling/pod-selection.ts';
+import { isConverted } from '../snapshot/cluster-facts.ts';
 import type { Snapshot } from '../snapshot.ts';
 
 /** What a request offers its settings. A caller states the facts of the settings that it asks about. */
 interface Facts {
   readonly alternatives?: Snapshot['alternatives'];
+  /** Whether the request lists pools of new nodes itself. */
+  readonly hasPools?: boolean;
   readonly keepsSpread?: boolean | undefined;
   readonly hasZones?: boolean;
   readonly hasCalls?: boolean;
   readonly canGrow?: boolean;
 }
 
-const newNodes = ({ alternatives }: Facts): string | false =>
+const newNodes = ({ alternatives, hasPools }: Facts): string | false =>
   !alternatives &&
-  'only a dump or a cluster has instance types on offer. For a snapshot, set options.openable';
+  !hasPools &&
+  'no instance types are on offer. Give the nodes the label node.kubernetes.io/instance-type, or set options.openable';
 
 /** Each gives the reason why its setting cannot act, or false. */
 const NEEDS = {
@@ -22,12 +27,12 @@ const NEEDS = {
   arm: newNodes,
   rightSize: ({ alternatives }) =>
     !alternatives?.rightSizing &&
-    (alternatives
+    (isConverted({ alternatives })
       ? 'no usage shows a request that can be lowered'
       : 'it needs a dump or a cluster with usage'),
-  unpin: ({ alternatives }) => !alternatives && 'a hand-written snapshot has its own pins',
+  unpin: ({ alternatives }) => !isConverted({ alternatives }) && 'a hand-written snapshot has its own pins',
   crossRegions: ({ alternatives }) =>
-    !alternatives && 'a hand-written snapshot has no borders between regions',
+    !isConverted({ alternatives }) && 'a hand-written snapshot has no borders between regions',
   keepZoneBalance: ({ keepsSpread, hasZones }) =>
     keepsSpread ? !hasZones && `no node has a location or the label ${ZONE}` : 'keepSpread is off',
   keepLatency: ({ hasCalls }) => !hasCalls && 'no calls between running workloads are known',

@@ -19,18 +19,13 @@ import {
 import { headroomMistakes, sizeMistakes } from '../mistakes/sizes.ts';
 import { withOpenable } from '../options/openable.ts';
 import type { PlanRequest } from '../read-request.ts';
+import { isConverted } from '../snapshot/cluster-facts.ts';
 import type { ComplianceRule } from '../snapshot/compliance.ts';
-import type { Snapshot } from '../snapshot.ts';
 import { ErrorList, type Path } from '../values/error-list.ts';
 
 export function addMistakes(errors: ErrorList, mistakes: readonly Mistake[]): ErrorList {
   for (const { path, message } of mistakes) errors.add(path, 'range', () => message);
   return errors;
-}
-
-/** Only the conversion of a cluster writes these fields. What a person added to that cluster was checked then. */
-function isConverted({ defaults, alternatives }: Snapshot): boolean {
-  return defaults !== undefined || alternatives !== undefined;
 }
 
 /**
@@ -43,6 +38,7 @@ export function mistakesIn(
   at: Path = ['snapshot'],
   hasNewRules = true,
 ): InputErrors | undefined {
+  // What a person added to a cluster was checked when it was converted.
   const written = isConverted(snapshot)
     ? []
     : [

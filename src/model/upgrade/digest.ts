@@ -28,6 +28,7 @@ function inEarlierForm({ clusterId: _, facts: __, warnings = [], ...snapshot }: 
       removableReason: undefined,
       region: undefined,
       cloud: undefined,
+      priceSource: undefined,
     })),
     workloads: snapshot.workloads.map(withoutPinCodes),
     paths: snapshot.paths?.map(({ reach: ___, ...path }) => path),

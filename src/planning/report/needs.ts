@@ -15,7 +15,8 @@ const NEEDS = {
   'arm-images': () => 'Build the images for arm64, and allow both architectures in their node affinity.',
   'arm-groups': () =>
     'Arm types are already offered to the groups that run them. Allow arm64 in the other groups to plan it there.',
-  openable: (_, what) => `List ${what} in the option openable, or plan from a Kubernetes dump.`,
+  openable: (_, what) =>
+    `Give the nodes the label node.kubernetes.io/instance-type, or list ${what} in the option openable.`,
   catalog: (named, note) => `Supply a catalog (${named('--catalog', 'FILE')}). ${note}`,
   'catalog-types': (named, what) =>
     `Supply a catalog with ${what} that the node groups can launch (${named('--catalog', 'FILE')}).`,

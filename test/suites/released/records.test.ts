@@ -7,7 +7,6 @@ import { Platforms } from '../../../src/kubernetes/nodes/platform.ts';
 import { judge } from '../../../src/kubernetes/pins/judge.ts';
 import { type ClusterPod, readPod } from '../../../src/kubernetes/pods/pod.ts';
 import { PodsByLabels } from '../../../src/kubernetes/pods/pods-by-labels.ts';
-import { Prices } from '../../../src/kubernetes/prices.ts';
 import { RulesBetweenPods } from '../../../src/kubernetes/scheduling/pod-rules.ts';
 import { CsiDrivers } from '../../../src/kubernetes/volumes/csi-drivers.ts';
 import { PersistentVolumes } from '../../../src/kubernetes/volumes/persistent-volumes.ts';
@@ -15,6 +14,7 @@ import { Warnings } from '../../../src/kubernetes/warnings.ts';
 import { Owners } from '../../../src/kubernetes/workloads/owners.ts';
 import { toWorkloads } from '../../../src/kubernetes/workloads/workloads.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
+import { Prices } from '../../../src/prices/sources.ts';
 import { deployment, list, node, statefulSet } from '../../unit/kubernetes/objects.ts';
 
 test('pods and nodes of the first release become workloads and prices', () => {
@@ -53,5 +53,5 @@ test('pods and nodes of the first release become workloads and prices', () => {
   );
   const workloads = toWorkloads(placed, { taints: [], spotNodes: new Set(), platforms }, warnings);
   expect(workloads.map(({ workload }) => workload.movableReason)).toEqual(['empty-dir', undefined]);
-  expect(new Prices({ nodePrices: { n1: 2 } }, warnings, [host]).of(host)).toBe('2');
+  expect(new Prices({ nodePrices: { n1: 2 } }, warnings, [host]).of(host).pricePerHour).toBe('2');
 });

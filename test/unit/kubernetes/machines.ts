@@ -1,8 +1,10 @@
 import { buildCatalog } from '../../../src/kubernetes/groups/catalog.ts';
 import type { CatalogRequest } from '../../../src/kubernetes/groups/group-offers.ts';
+import { hardwareOfDump } from '../../../src/kubernetes/groups/hardware.ts';
 import { builtInType } from '../../../src/kubernetes/machines/built-in.ts';
-import type { Given } from '../../../src/kubernetes/to-snapshot.ts';
 import { ObjectIndex } from '../../../src/planning/object-index.ts';
+import type { Settings } from '../../../src/planning/prepare.ts';
+import { offerPricing } from '../../../src/prices/offer-prices.ts';
 import { parsePrices } from '../../../src/prices/parse.ts';
 import { claimed, converted, list, node } from './objects.ts';
 
@@ -88,25 +90,15 @@ export function offered(
   items: (Json | Json[])[],
   csv?: string,
   request: CatalogRequest = {},
-  given: Given = {},
+  given: Settings = {},
 ) {
   const objects = list(...items);
   const { snapshot } = converted(objects, { estimatePrices: true, ...given });
   const index = new ObjectIndex(objects);
   const notes: string[] = [];
-  const source = {
-    snapshot,
-    groups: index.groups,
-    nodes: index.all('Node'),
-    pods: index.all('Pod'),
-    daemonSets: index.all('DaemonSet'),
-    volumes: index.all('PersistentVolume'),
-    storageClasses: index.all('StorageClass'),
-    prices: given.prices,
-    nodePrices: given.nodePrices,
-    nodeTotalHourlyCost: given.nodeTotalHourlyCost,
-  };
-  const rows = csv === undefined ? undefined : parsePrices(csv, () => {}).prices;
+  const { prices } = csv === undefined ? { prices: undefined } : parsePrices(csv, () => {});
+  const { rows, pricesIn } = offerPricing(snapshot, given, { prices });
+  const source = { snapshot, hardware: hardwareOfDump(index), pricesIn };
   const pools = buildCatalog(rows, source, (text) => notes.push(text), request).offers.map(
     ({ pool }) => pool,
   );

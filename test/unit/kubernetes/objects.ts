@@ -1,6 +1,7 @@
-import { type ClusterSnapshot, type Given, toSnapshot } from '../../../src/kubernetes/to-snapshot.ts';
+import type { ClusterSnapshot } from '../../../src/kubernetes/to-snapshot.ts';
 import type { Workload } from '../../../src/model/snapshot.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
+import { type Settings, toPricedSnapshot } from '../../../src/planning/prepare.ts';
 
 type Json = Record<string, unknown>;
 /** Objects in shorthand, as an API server would print the part of them that matters. */
@@ -187,17 +188,17 @@ export function list(...items: (Json | Json[])[]): Json {
 }
 
 /** @throws Error with all faults */
-export function converted(objects: unknown, given: Given = {}): ClusterSnapshot {
+export function converted(objects: unknown, given: Settings = {}): ClusterSnapshot {
   const errors = new ErrorList();
-  const answer = toSnapshot(objects, given, errors);
+  const answer = toPricedSnapshot(objects, given, errors);
   if (errors.total > 0) throw new Error(errors.found.map(({ message }) => message).join('\n'));
   return answer;
 }
 
 /** Messages of all faults. */
-export function faultsOf(objects: unknown, given: Given = {}): string[] {
+export function faultsOf(objects: unknown, given: Settings = {}): string[] {
   const errors = new ErrorList();
-  toSnapshot(objects, given, errors);
+  toPricedSnapshot(objects, given, errors);
   return errors.found.map(({ message }) => message);
 }
 

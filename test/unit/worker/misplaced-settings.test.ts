@@ -85,12 +85,6 @@ test.each([
     { calls: [], currency: 'EUR', commitments: [], trafficPrices: [], latency: {} },
     'inside "snapshot"',
   ],
-  [
-    'plans',
-    { snapshot },
-    { nodePrices: {}, nodeTotalHourlyCost: [], sustainedUse: true, estimatePrices: true },
-    'needs a dump',
-  ],
   ['plans', { objects: DUMP }, { latency: {}, paths: [] }, 'inside "network"'],
 ])('%s says where a documented field belongs (%#)', async (route, input, fields, place) => {
   for (const [name, value] of Object.entries(fields)) {

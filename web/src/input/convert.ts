@@ -2,14 +2,13 @@ import { readClusterFiles } from '../../../client/input/cluster-files.ts';
 import { readPriceFile } from '../../../client/prices/file.ts';
 import { errorText, objectErrorText } from '../../../client/terminal/input-errors.ts';
 import { ReadError } from '../../../src/input/read-error.ts';
-import { BILL_TERMS } from '../../../src/kubernetes/input/settings.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
 import type { UnpinValue } from '../../../src/model/snapshot/assumptions.ts';
-import { DEFAULT_CURRENCY } from '../../../src/model/snapshot.ts';
 import { readSavedRequest } from '../../../src/planning/input.ts';
 import { toCluster } from '../../../src/planning/request.ts';
 import type { PriceBook } from '../../../src/prices/format.ts';
 import { headOf, mount } from './files.ts';
+import { mergedPrices } from './merged-prices.ts';
 import { isNetworkFile, withNetworkFiles } from './network.ts';
 
 export interface Input {
@@ -64,34 +63,12 @@ export async function convert({ files, network = [], ...input }: Conversion): Pr
   };
 }
 
-/** A CSV file has no place for commitments or other terms of the bill, so those of an earlier file stay. */
-function mergedPrices(files: readonly File[], read: (file: File) => PriceBook): PriceBook | undefined {
-  let merged: PriceBook | undefined;
-  for (const file of files) {
-    const later = read(file);
-    const terms = Object.entries(merged ?? {}).filter(([name]) => name in BILL_TERMS && !(name in later));
-    const [was, is] = [merged, later].map((prices) => prices?.currency ?? DEFAULT_CURRENCY);
-    if (terms.length > 0 && was !== is)
-      throw new ReadError(
-        `${file.name}: its prices are in ${is}, and the earlier price file is in ${was}. Remove one of them`,
-      );
-    merged = { ...Object.fromEntries(terms), ...later };
-  }
-  return merged;
-}
-
 async function readCluster({ title, files, unpin, ...input }: Conversion): Promise<Cluster> {
   const lists = await priceListsIn(files);
   const [only] = files;
   if (files.length === 1 && (await isPriceFile(only)))
-    throw new ReadError(`${only.name}: this is a price file. Choose it together with a dump`);
+    throw new ReadError(`${only.name}: this is a price file. Choose it together with a dump or snapshot`);
   const content = await readClusterFiles(files.filter((file) => !lists.includes(file)).map(mount));
-  if ('document' in content) {
-    if (lists.length > 0) throw new ReadError(`${lists[0].name}: a snapshot has its own prices`);
-    const request = readSavedRequest(content.document);
-    if ('errors' in request) throw new ReadError(errorText(title, request));
-    return { ...request, isDump: false, sideFiles: [] };
-  }
   const catalogFile = lists.find(({ name }) => /catalog/i.test(name));
   const [pricesFile, extra] = lists.filter((file) => file !== catalogFile);
   if (extra) throw new ReadError(`${extra.name}: choose one price file, and one with "catalog" in its name`);
@@ -99,7 +76,13 @@ async function readCluster({ title, files, unpin, ...input }: Conversion): Promi
   const read = (file: File): PriceBook => readPriceFile(mount(file), (text) => notices.push(text));
   const prices = mergedPrices([pricesFile ?? [], input.prices ?? []].flat(), read);
   const catalog = catalogFile && read(catalogFile);
+  const sideFiles = lists.map(({ name }) => name);
+  if ('document' in content) {
+    const request = readSavedRequest(content.document, true, { prices, catalog });
+    if ('errors' in request) throw new ReadError(errorText(title, request));
+    return { ...request, isDump: false, sideFiles };
+  }
   const cluster = toCluster({ cluster: content.objects, prices, catalog, notices }, { unpin });
   if ('errors' in cluster) throw new ReadError(objectErrorText(title, cluster));
-  return { snapshot: cluster.snapshot, options: {}, isDump: true, sideFiles: lists.map(({ name }) => name) };
+  return { snapshot: cluster.snapshot, options: {}, isDump: true, sideFiles };
 }

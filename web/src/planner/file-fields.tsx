@@ -55,18 +55,16 @@ export function FileFields({
   };
   return (
     <>
-      {run.cluster.isDump && (
-        <div class="row">
-          <FileButton label="Choose a price file" onFiles={addPrices} />
-          <button type="button" onClick={() => download('prices.csv', pricesCsv(run.report))}>
-            Download these prices to edit
-          </button>
-          <span class="muted">
-            JSON, YAML or CSV. It replaces the node prices. The commitments of an earlier file stay, unless it
-            has its own.
-          </span>
-        </div>
-      )}
+      <div class="row">
+        <FileButton label="Choose a price file" onFiles={addPrices} />
+        <button type="button" onClick={() => download('prices.csv', pricesCsv(run.cluster.snapshot))}>
+          Download these prices to edit
+        </button>
+        <span class="muted">
+          JSON, YAML or CSV. It replaces the node prices. The commitments of an earlier file stay, unless it
+          has its own.
+        </span>
+      </div>
       <div class="row">
         <FileButton
           multiple

@@ -86,7 +86,7 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
             aria-expanded={isEditing}
             onClick={() => setEditing(!isEditing)}
           >
-            {run.cluster.isDump ? 'Change options or prices' : 'Change options'}
+            Change options or prices
           </button>
         </div>
       </div>

@@ -1,5 +1,6 @@
 import type { Deployment } from '../../../sdk/typescript/src/index.ts';
-import { asText, csvOf } from '../ui/csv.ts';
+import { asText } from '../../../src/input/spreadsheet-text.ts';
+import { csvOf } from '../ui/csv.ts';
 
 export function fleetCsv(deployments: readonly Deployment[]): string {
   const rows = deployments.map(({ name, snapshot, overview }) => ({

@@ -1,13 +1,6 @@
 import { stringify } from 'csv-stringify/browser/esm/sync';
 
-/** A spreadsheet reads names such as `007`, `1e5`, `mar-1` or `true` as numbers, dates or truth values. */
-const READ_AS_VALUE = /^(\d|(true|false)$|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-.]?\d)/i;
-
-/** An apostrophe keeps a cell text. Amounts get none, so that a negative one stays a number. */
-export function asText(text = ''): string {
-  return /^[=+\-@\t\r＝＋－＠]/.test(text) || READ_AS_VALUE.test(text) ? `'${text}` : text;
-}
-
+/** @param rows records, or lists of cells with the headings first */
 export function csvOf(rows: object[]): string {
-  return stringify(rows, { header: true, bom: true, record_delimiter: 'windows' });
+  return stringify(rows, { header: !Array.isArray(rows[0]), bom: true, record_delimiter: 'windows' });
 }

@@ -169,14 +169,14 @@ ${[
       ),
     );
     const { out } = await prices(base, mixed, '-o', 'csv');
-    expect(out).toBe(`instanceType,region,os,capacityType,node,pricePerHour
-Standard_D2_v5,east,linux,on-demand,,0.11
-Standard_D2_v5,east,linux,spot,,0.02
-m5.large,east,linux,on-demand,,0.096
-m5.large,east,linux,spot,,
-m5.large,east,windows,on-demand,,0.188
-n2-standard-4,east,linux,on-demand,,0.194236
-,,,,g,
+    expect(out).toBe(`instanceType,region,os,capacityType,node,pricePerHour,sustainedUse
+Standard_D2_v5,east,linux,on-demand,,0.11,true
+Standard_D2_v5,east,linux,spot,,0.02,true
+m5.large,east,linux,on-demand,,0.096,true
+m5.large,east,linux,spot,,,true
+m5.large,east,windows,on-demand,,0.188,true
+n2-standard-4,east,linux,on-demand,,0.194236,true
+,,,,g,,true
 `);
     expect((await prices(base, mixed, '-o', 'csv')).out).toBe(out);
     expect(requests).toHaveLength(6);
@@ -186,13 +186,13 @@ n2-standard-4,east,linux,on-demand,,0.194236
     const aws = machine('big', 'm5.4xlarge', { [REGION]: 'eu-west-1' });
     const mixed = file(list(aws, machine('d', 'Standard_D2_v5'), machine('f', 'n2-standard-4')));
     const { out } = await prices(base, mixed, '--catalog', '-o', 'csv');
-    expect(out).toBe(`instanceType,region,os,capacityType,cpu,memory,gpu,pricePerHour,offer
-m6a.large,eu-west-1,linux,on-demand,2,8Gi,,0.0963,
-m6a.large,eu-west-1,linux,spot,2,8Gi,,0.0436,on-request
-t3.large,eu-west-1,linux,on-demand,2,8Gi,,0.0912,on-request
-Standard_D2_v5,east,linux,on-demand,2,8Gi,,0.11,
-Standard_D2_v5,east,linux,spot,2,8Gi,,0.02,on-request
-n2-standard-2,east,linux,on-demand,2,8Gi,,0.1,
+    expect(out).toBe(`instanceType,region,os,capacityType,cpu,memory,gpu,pricePerHour,offer,sustainedUse
+m6a.large,eu-west-1,linux,on-demand,2,8Gi,,0.0963,,true
+m6a.large,eu-west-1,linux,spot,2,8Gi,,0.0436,on-request,true
+t3.large,eu-west-1,linux,on-demand,2,8Gi,,0.0912,on-request,true
+Standard_D2_v5,east,linux,on-demand,2,8Gi,,0.11,,true
+Standard_D2_v5,east,linux,spot,2,8Gi,,0.02,on-request,true
+n2-standard-2,east,linux,on-demand,2,8Gi,,0.1,,true
 `);
     expect((await plan(file(list(aws, web)), '--catalog', file(out))).cost.after).toBe('0.0963');
   });

@@ -1,21 +1,20 @@
-import type { Node } from 'kubernetes-types/core/v1';
+import type { Node as NodeObject } from 'kubernetes-types/core/v1';
+import { ONE } from '../kubernetes/input/amounts.ts';
+import type { PriceRow } from '../kubernetes/input/settings.ts';
+import { builtInType } from '../kubernetes/machines/built-in.ts';
+import { cloudOfType } from '../kubernetes/machines/names.ts';
+import { isAlibabaSpot } from '../kubernetes/nodes/capacity-type.ts';
+import { type ClusterNode, locationOf } from '../kubernetes/nodes/node.ts';
+import { retentionOf } from '../kubernetes/nodes/retention.ts';
+import type { Warnings } from '../kubernetes/warnings.ts';
 import { decimalOfNumber, formatMoney, maxBigint, minBigint, money, parseMoney } from '../model/decimal.ts';
 import type { Commitment, TrafficPrice } from '../model/snapshot/bill.ts';
 import { regionOfZone } from '../model/snapshot/instances.ts';
-import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
-import { ONE } from './input/amounts.ts';
-import type { PriceRow as PriceRowSchema } from './input/settings.ts';
-import { builtInType } from './machines/built-in.ts';
-import { cloudOfType } from './machines/names.ts';
-import { regionCode } from './machines/regions.ts';
-import { isAlibabaSpot, normalizeCapacityType } from './nodes/capacity-type.ts';
-import { estimateNode, RATES } from './nodes/estimate.ts';
-import { type ClusterNode, locationOf } from './nodes/node.ts';
-import { retentionOf } from './nodes/retention.ts';
-import type { Warnings } from './warnings.ts';
-
-/** The hourly price of an instance type, by region and capacity type. */
-export type PriceRow = (typeof PriceRowSchema)['_output'];
+import { isEstimate, type PriceSource } from '../model/snapshot/price-source.ts';
+import { DEFAULT_CURRENCY, type Node } from '../model/snapshot.ts';
+import { type Estimate, estimateNode, RATES } from './estimate.ts';
+import { matches, matchingRows, PLACE_FIELDS, pricedRows } from './rows.ts';
+import { payable } from './sustained-use.ts';
 
 /** A sample of OpenCost's gauge `node_total_hourly_cost`, as Prometheus answers an instant query. */
 export interface CostSample {
@@ -37,9 +36,16 @@ export interface PriceSources {
   sustainedUse?: boolean | undefined;
 }
 
+/** The fields of a node that say what it costs. */
+export type NodePrice = Pick<Node, 'pricePerHour' | 'listPricePerHour' | 'priceSource'>;
+
 interface StatedPrice {
   readonly amounts: readonly (string | null)[];
-  readonly source: string;
+  /** Names the source in warnings. */
+  readonly title: string;
+  readonly priceSource?: PriceSource;
+  /** Whether its rows say that they hold list prices, or that they do not. */
+  readonly isList?: boolean | undefined;
   /** Whether an on-demand row stands for a missing spot row. */
   readonly lacksSpotRow?: boolean;
 }
@@ -47,52 +53,54 @@ interface StatedPrice {
 /** A spot price of at least this share of the list price is taken for the on-demand price. */
 const ON_DEMAND_SHARE = 0.98;
 
-/** Node prices from the most specific source: by name, by annotation, by type, then from OpenCost. */
+/**
+ * Node prices from the most specific source: by name, by annotation, by type, as a snapshot states them, from OpenCost,
+ * and then by estimate.
+ */
 export class Prices {
   readonly #byName: ReadonlyMap<string, string | number>;
-  readonly #rows: ReadonlyMap<string, readonly PriceRow[]>;
+  readonly #rowsOf: ReturnType<typeof pricedRows>;
   readonly #samples = new Map<string, Set<string>>();
+  readonly #standing: ReadonlyMap<string, NodePrice>;
   readonly #warnings: Warnings;
-
+  readonly #sustainedUse: boolean | undefined;
   readonly #hasSources: boolean;
   readonly #isInDollars: boolean;
   readonly #mayEstimate: boolean;
-  #isEstimated = false;
-  /** The nodes that have got a flat rate so far. */
-  readonly guessed = new Set<string>();
-  /** Whether Google's sustained-use discount applies. All prices share one basis, so that they can be compared. */
-  readonly areListPrices: boolean;
+  /** Whether some node of Google Cloud has got a list price so far. */
+  hasGoogleListPrice = false;
 
-  /** Whether a price returned so far is an estimate. */
-  get isEstimated(): boolean {
-    return this.#isEstimated;
-  }
-
-  /** @param nodes all of the cluster, to report entries that match none */
+  /**
+   * @param nodes all of the cluster, to report entries that match none
+   * @param standing the prices that nodes have already, by name
+   */
   constructor(
     {
       nodePrices = {},
       prices = [],
       nodeTotalHourlyCost = [],
       estimatePrices = false,
-      currency,
+      currency = DEFAULT_CURRENCY,
       commitments = [],
       trafficPrices = [],
       sustainedUse,
     }: PriceSources,
     warnings: Warnings,
     nodes?: readonly ClusterNode[],
+    standing: ReadonlyMap<string, NodePrice> = new Map(),
   ) {
     this.#byName = new Map(Object.entries(nodePrices).map(([name, price]) => [name.trim(), price]));
-    const priced = prices.filter(({ pricePerHour }) => pricePerHour !== undefined);
-    this.#rows = Map.groupBy(priced, ({ instanceType }) => folded(instanceType));
+    this.#rowsOf = pricedRows(prices);
+    this.#standing = standing;
+    this.#sustainedUse = sustainedUse;
     this.#hasSources =
-      this.#byName.size + priced.length + nodeTotalHourlyCost.length > 0 ||
+      this.#byName.size + nodeTotalHourlyCost.length > 0 ||
+      prices.some(({ pricePerHour }) => pricePerHour !== undefined) ||
+      standing.values().some((price) => !isEstimate(price)) ||
       Boolean(nodes?.some(({ statedPrice }) => statedPrice !== undefined));
     // Estimates are in USD, and cannot join prices in another currency.
     const hasAmounts = this.#hasSources || commitments.length + trafficPrices.length > 0;
-    this.areListPrices = sustainedUse ?? (estimatePrices && !this.#hasSources);
-    this.#isInDollars = !hasAmounts || (currency ?? DEFAULT_CURRENCY) === DEFAULT_CURRENCY;
+    this.#isInDollars = !hasAmounts || currency === DEFAULT_CURRENCY;
     this.#mayEstimate = estimatePrices && this.#isInDollars;
     const names = nodes && new Set(nodes.map(({ name }) => name));
     for (const name of this.#byName.keys())
@@ -106,35 +114,48 @@ export class Prices {
     }
   }
 
-  /** The price as a canonical decimal. Warns and returns undefined if there is none. */
-  of(node: ClusterNode): string | undefined {
+  /**
+   * Warns and returns no fields if there is no price.
+   * @param isEstimable whether the node may get a new estimate
+   */
+  of(node: ClusterNode, isEstimable = true): NodePrice {
     const stated = this.#stated(node);
+    const own = this.#standing.get(node.name);
     if (stated?.lacksSpotRow)
       this.#warnings.add(
         'price-estimated',
         `The spot price of ${node.instanceType}, for which its on-demand row is used`,
         node.name,
       );
-    if (stated) return this.#read(stated.amounts, node, stated.source);
+    if (stated) {
+      const amount = this.#read(stated.amounts, node, stated.title);
+      const isList = stated.isList ?? this.#sustainedUse ?? false;
+      return amount === undefined ? {} : this.#priced(node, amount, isList, stated.priceSource);
+    }
+    if (own && !isEstimate(own)) return own;
+    const estimate = own && this.#isInDollars ? standingEstimate(own) : isEstimable && this.#estimate(node);
+    if (!estimate || this.#hasSources)
+      this.#warnings.add(estimate ? 'price-estimated' : 'no-price', this.describe(node), node.name);
+    if (!estimate) return {};
+    const source = estimate.isGuessed ? 'flat-rate' : 'built-in';
+    return this.#priced(node, estimate.amount, this.#sustainedUse ?? true, source);
+  }
+
+  #estimate(node: ClusterNode): Estimate | undefined {
     // Virtual nodes advertise capacity that is not billed.
-    const estimate =
-      this.#mayEstimate && retentionOf(node.object.claimed.raw as Node) !== 'virtual'
-        ? estimateNode(node)
-        : undefined;
-    this.#isEstimated ||= estimate !== undefined;
-    if (estimate === undefined || this.#hasSources)
-      this.#warnings.add(
-        estimate === undefined ? 'no-price' : 'price-estimated',
-        this.describe(node),
-        node.name,
-      );
-    if (estimate?.isGuessed) this.guessed.add(node.name);
-    return estimate?.amount;
+    const isVirtual = retentionOf(node.object.claimed.raw as NodeObject) === 'virtual';
+    return this.#mayEstimate && !isVirtual ? estimateNode(node) : undefined;
+  }
+
+  #priced(node: ClusterNode, amount: string, isList: boolean, priceSource?: PriceSource): NodePrice {
+    this.hasGoogleListPrice ||= isList && cloudOfType(node.instanceType) === 'google';
+    return { ...payable(amount, isList, node), ...(priceSource && { priceSource }) };
   }
 
   /** Whether a source prices the node, so that it gets no estimate. */
   isStated(node: ClusterNode): boolean {
-    return this.#stated(node) !== undefined;
+    const own = this.#standing.get(node.name);
+    return this.#stated(node) !== undefined || (own !== undefined && !isEstimate(own));
   }
 
   /**
@@ -144,7 +165,7 @@ export class Prices {
   licenceOf(node: ClusterNode, price: string): string | undefined {
     const cloud = cloudOfType(node.instanceType);
     if (node.os !== 'windows' || (cloud !== 'azure' && cloud !== 'google')) return undefined;
-    const [linux] = this.#row({ ...node, os: 'linux' }).map((each) => parseMoney(each));
+    const linux = parseMoney(this.#row({ ...node, os: 'linux' })?.amounts[0] ?? '');
     if (linux) return formatMoney(maxBigint(money(price) - linux, 0n));
     if (!this.#isInDollars) return undefined;
     if (this.#hasSources)
@@ -155,17 +176,19 @@ export class Prices {
 
   #stated(node: ClusterNode): StatedPrice | undefined {
     const named = this.#byName.get(node.name);
-    if (named !== undefined) return { amounts: [String(named)], source: 'nodePrices' };
+    if (named !== undefined) return { amounts: [String(named)], title: 'nodePrices' };
     if (node.statedPrice !== undefined)
-      return { amounts: [node.statedPrice], source: 'the annotation of the node' };
-    const row = this.#row(node);
-    if (row.length > 0) return { amounts: row, source: 'prices' };
+      return { amounts: [node.statedPrice], title: 'the annotation of the node', priceSource: 'annotation' };
     // Price files that were written for 0.9 and earlier list Alibaba's spot nodes as on-demand.
-    const onDemand = isAlibabaSpot(node.labels) ? this.#row({ ...node, capacityType: 'on-demand' }) : [];
-    if (onDemand.length > 0) return { amounts: onDemand, source: 'prices', lacksSpotRow: true };
+    const onDemand = isAlibabaSpot(node.labels)
+      ? this.#row({ ...node, capacityType: 'on-demand' })
+      : undefined;
+    const row = this.#row(node) ?? (onDemand && { ...onDemand, lacksSpotRow: true });
+    const own = this.#standing.get(node.name);
+    if (row || (own && !own.priceSource)) return row;
     const samples = Array.from(this.#samples.get(node.name) ?? [], rounded);
     if (samples.length === 0 || (this.#mayEstimate && lacksSpotDiscount(node, samples))) return undefined;
-    return { amounts: samples, source: 'node_total_hourly_cost' };
+    return { amounts: samples, title: 'node_total_hourly_cost', priceSource: 'opencost' };
   }
 
   /**
@@ -175,7 +198,7 @@ export class Prices {
   describe(node: ClusterNode): string {
     const what = [node.instanceType ?? 'no instance type', locationOf(node) ?? 'no zone', node.capacityType];
     if (this.#samples.has(node.name)) return `${what.join(', ')}; OpenCost reports no spot discount`;
-    const [row] = this.#rows.get(folded(node.instanceType ?? '')) ?? [];
+    const [row] = this.#rowsOf(node.instanceType);
     const field = row && PLACE_FIELDS.find((each) => !matches(row, each, node));
     const hint = field
       ? `; its row has ${field} "${row[field]}", not "${node[field] ?? (field === 'region' ? regionOfZone(node.zone) : '')}"`
@@ -184,9 +207,10 @@ export class Prices {
   }
 
   /** The prices of the most specific rows that match the node. */
-  #row(node: ClusterNode): string[] {
-    const rows = this.#rows.get(folded(node.instanceType ?? '')) ?? [];
-    return matchingRows(rows, node).map(({ pricePerHour }) => String(pricePerHour));
+  #row(node: ClusterNode): StatedPrice | undefined {
+    const rows = matchingRows(this.#rowsOf(node.instanceType), node);
+    const amounts = rows.map(({ pricePerHour }) => String(pricePerHour));
+    return rows.length > 0 ? { amounts, title: 'prices', isList: rows[0].sustainedUse } : undefined;
   }
 
   #read(prices: readonly (string | null)[], node: ClusterNode, source: string): string | undefined {
@@ -205,6 +229,10 @@ export class Prices {
   }
 }
 
+function standingEstimate({ pricePerHour, listPricePerHour, priceSource }: NodePrice): Estimate {
+  return { amount: `${listPricePerHour ?? pricePerHour}`, isGuessed: priceSource === 'flat-rate' };
+}
+
 /** Without spot data, OpenCost reports the on-demand price. On-demand types would then look like a saving. */
 function lacksSpotDiscount(node: ClusterNode, samples: readonly (string | null)[]): boolean {
   const { capacityType, instanceType } = node;
@@ -220,42 +248,4 @@ function rounded(value: string): string | null {
   if (text === null) return null;
   const [whole, fraction = ''] = text.split('.');
   return fraction.length <= 12 ? text : `${whole}.${fraction.slice(0, 12)}`;
-}
-
-export function folded(text: string): string {
-  return text.trim().toLowerCase();
-}
-
-/** `Linux/UNIX` is `linux`; `Windows Server` and `mswin` are `windows`. */
-export function normalizeOs(text: string): string {
-  const name = folded(text);
-  if (/^(linux\/unix( \(amazon vpc\))?|linux|unix)$/.test(name)) return 'linux';
-  return /^(mswin|win|windows( server.*| \(amazon vpc\))?)$/.test(name) ? 'windows' : name;
-}
-
-const PLACE_FIELDS = ['region', 'zone', 'os'] as const;
-type Place = Pick<ClusterNode, (typeof PLACE_FIELDS)[number]>;
-
-function matches(row: PriceRow, field: keyof Place, node: Place): boolean {
-  const value = row[field];
-  if (value === undefined) return true;
-  if (field === 'os') return normalizeOs(value) === folded(node.os);
-  if (field === 'zone') return folded(value) === folded(node.zone ?? '');
-  return regionCode(value) === regionCode(node.region ?? regionOfZone(node.zone));
-}
-
-/** The most specific of one instance type's rows that match a node. */
-export function matchingRows(
-  rows: readonly PriceRow[],
-  node: Pick<ClusterNode, 'region' | 'zone' | 'os' | 'capacityType'>,
-): PriceRow[] {
-  const matching = rows.filter(
-    (row) =>
-      PLACE_FIELDS.every((field) => matches(row, field, node)) &&
-      normalizeCapacityType(row.capacityType ?? 'on-demand') === node.capacityType,
-  );
-  const rank = (row: PriceRow): number =>
-    PLACE_FIELDS.reduce((sum, field, i) => sum + (row[field] === undefined ? 0 : 2 ** i), 0);
-  const best = matching.reduce((most, row) => Math.max(most, rank(row)), 0);
-  return matching.filter((row) => rank(row) === best);
 }

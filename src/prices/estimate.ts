@@ -1,8 +1,8 @@
-import { formatMoney, money } from '../../model/decimal.ts';
-import { type Amounts, ONE } from '../input/amounts.ts';
-import { builtInType } from '../machines/built-in.ts';
-import { gpuCards } from './gpu-sharing.ts';
-import type { ClusterNode } from './node.ts';
+import { type Amounts, ONE } from '../kubernetes/input/amounts.ts';
+import { builtInType } from '../kubernetes/machines/built-in.ts';
+import { gpuCards } from '../kubernetes/nodes/gpu-sharing.ts';
+import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import { formatMoney, money } from '../model/decimal.ts';
 
 /** USD per hour. 2 vCPUs and 8 GiB come to 0.096, the price of an AWS m5.large in us-east-1. */
 export const RATES = {

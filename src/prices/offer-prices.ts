@@ -1,39 +1,49 @@
-import { formatMoney, money } from '../../model/decimal.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
-import { builtInType } from '../machines/built-in.ts';
-import { cloudOf } from '../machines/cloud-regions.ts';
-import { PRICE_LISTS } from '../machines/machine-type.ts';
-import { cloudOfType } from '../machines/names.ts';
-import { normalizeCapacityType } from '../nodes/capacity-type.ts';
-import { estimatePrice, RATES } from '../nodes/estimate.ts';
-import type { ClusterNode } from '../nodes/node.ts';
-import { folded, matchingRows, normalizeOs, type PriceRow } from '../prices.ts';
-import { GPU, type InstanceType, isGpuNode } from './instance-types.ts';
+import { ReadError } from '../input/read-error.ts';
+import type { CatalogSource } from '../kubernetes/groups/catalog.ts';
+import type { OfferPrice, OfferPricing } from '../kubernetes/groups/group-offers.ts';
+import { GPU, type InstanceType, isGpuNode } from '../kubernetes/groups/instance-types.ts';
+import type { Site } from '../kubernetes/groups/sites.ts';
+import type { PriceRow } from '../kubernetes/input/settings.ts';
+import { builtInType } from '../kubernetes/machines/built-in.ts';
+import { cloudOf } from '../kubernetes/machines/cloud-regions.ts';
+import { PRICE_LISTS } from '../kubernetes/machines/machine-type.ts';
+import { cloudOfType } from '../kubernetes/machines/names.ts';
+import { normalizeCapacityType } from '../kubernetes/nodes/capacity-type.ts';
+import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import { formatMoney, money } from '../model/decimal.ts';
+import { isEstimate } from '../model/snapshot/price-source.ts';
+import { DEFAULT_CURRENCY, type Node, type Snapshot } from '../model/snapshot.ts';
+import { estimatePrice, RATES } from './estimate.ts';
 import { PriceLevels, SAFETY_MARGIN } from './price-levels.ts';
-import type { Site } from './sites.ts';
+import { matchingRows, normalizeOs, pricedRows } from './rows.ts';
+import type { PriceSources } from './sources.ts';
+import { earnsDiscount, payable } from './sustained-use.ts';
 
-export type OfferPrice =
-  | { amount: string; isEstimated: boolean }
-  | {
-      missing: string;
-      /** Set if the type is left out only because its estimate would be this flat rate. */
-      flatRate?: string;
-    };
+/** A price before any discount. */
+type Quote =
+  { amount: string; isEstimated: boolean; isList: boolean } | Extract<OfferPrice, { missing: string }>;
+type Twin = Extract<Quote, { amount: string }> & { pricePerHour: string };
 
 /** Prices of new nodes. A doubt raises the price or leaves the type out, so that it never becomes a saving. */
-export class OfferPrices {
+class OfferPrices implements OfferPricing {
+  readonly #nodes: ReadonlyMap<string, Node>;
+  /** Offers are compared with the running nodes at list prices, and discounted afterwards. */
   readonly #nodePrices: ReadonlyMap<string, string>;
-  readonly #byType: ReadonlyMap<string, readonly PriceRow[]>;
+  readonly #rowsOf: ReturnType<typeof pricedRows>;
   readonly #estimatedNodes: ReadonlySet<ClusterNode>;
+  /** Whether all running nodes have list prices. Estimates follow those, so they are list prices too. */
+  readonly #areListPrices: boolean;
+  /** Without this assumption, a node's list price stands beside some other discount, which new nodes do not get. */
+  readonly #hasDiscounts: boolean;
   readonly #levels: PriceLevels;
   readonly #clusterLevels: PriceLevels;
   /** The purchase options for which a node in the region has a real price. */
   readonly #statedOptions: ReadonlySet<string>;
   /** Whether rows without an `os` also hold for Windows. */
   readonly #isOsNeutral: boolean;
-  /** Other clouds may name their types like those of AWS, as in OpenStack's `m1.medium`. */
   /** Many small providers have no spot nodes, so only a row of prices offers theirs. */
   readonly #sellsSpot: boolean;
+  /** Other clouds may name their types like those of AWS, as in OpenStack's `m1.medium`. */
   readonly #isOtherCloud: boolean;
   readonly #warn: (text: string) => void;
   readonly #estimates = new Map<string, string>();
@@ -41,7 +51,6 @@ export class OfferPrices {
   /**
    * @param rows those of the catalog, then those of the price file
    * @param workers those in the region of the new nodes
-   * @param isStated tells the real prices from the estimates, in a snapshot that has both
    * @param cluster the workers of all regions
    */
   constructor(
@@ -49,7 +58,6 @@ export class OfferPrices {
     snapshot: Snapshot,
     workers: readonly ClusterNode[],
     warn: (text: string) => void,
-    isStated: (node: ClusterNode) => boolean = () => false,
     cluster: readonly ClusterNode[] = workers,
   ) {
     this.#warn = warn;
@@ -57,24 +65,34 @@ export class OfferPrices {
       (node) => node.capacityType === 'spot' || cloudOf(node) || !node.instanceType,
     );
     this.#isOtherCloud = isOtherCloud(workers);
-    this.#byType = Map.groupBy(rows, ({ instanceType }) => folded(instanceType));
+    this.#rowsOf = pricedRows(rows);
+    this.#nodes = new Map(snapshot.nodes.map((node) => [node.name, node]));
     this.#nodePrices = new Map(
-      snapshot.nodes.flatMap(({ name, pricePerHour }) =>
-        pricePerHour === undefined ? [] : [[name, `${pricePerHour}`]],
+      snapshot.nodes.flatMap(({ name, pricePerHour, listPricePerHour = pricePerHour }) =>
+        listPricePerHour === undefined ? [] : [[name, `${listPricePerHour}`]],
       ),
     );
+    const { estimatedPrices, sustainedUse = false } = snapshot.assumptions ?? {};
+    this.#hasDiscounts = sustainedUse;
+    const isPriced = ({ name }: ClusterNode): boolean => this.#nodePrices.has(name);
     this.#estimatedNodes = new Set(
-      snapshot.assumptions?.estimatedPrices ? cluster.filter((node) => !isStated(node)) : [],
+      cluster.filter(
+        (node) => estimatedPrices && (!isPriced(node) || isEstimate(this.#nodes.get(node.name) ?? {})),
+      ),
     );
+    this.#areListPrices =
+      sustainedUse && cluster.every((node) => !earnsDiscount(node) || !isPriced(node) || this.#isList(node));
     const levelsOf = (nodes: readonly ClusterNode[]): PriceLevels =>
       new PriceLevels(
         nodes.map((node) => ({
           node,
           price: Number(this.#nodePrices.get(node.name)),
           isEstimated: this.#estimatedNodes.has(node),
+          isList: this.#isList(node),
           onDemandPrice: this.#onDemandPriceOf(node),
         })),
         snapshot,
+        this.#areListPrices,
       );
     this.#levels = levelsOf(workers);
     this.#clusterLevels = workers.length < cluster.length ? levelsOf(cluster) : this.#levels;
@@ -94,8 +112,14 @@ export class OfferPrices {
       );
   }
 
-  /** @param mayEstimateSpot whether a type without a spot row gets the usual share of its on-demand price */
   of(type: InstanceType, site: Site, mayEstimateSpot: boolean): OfferPrice {
+    const quote = this.#quote(type, site, mayEstimateSpot);
+    if ('missing' in quote) return quote;
+    const { amount, isEstimated, isList } = quote;
+    return { amount, isEstimated, payable: payable(amount, isList, { ...site, instanceType: type.name }) };
+  }
+
+  #quote(type: InstanceType, site: Site, mayEstimateSpot: boolean): Quote {
     const rows = this.#rowsOf(type.name);
     const listed = this.#listed(rows, type, site);
     const found = listed ?? this.#estimated(rows, type, site, mayEstimateSpot && this.#sellsSpot);
@@ -104,23 +128,27 @@ export class OfferPrices {
     const running = twin.amount;
     if ('missing' in found && !found.flatRate && (listed || rows.length > 0)) return found;
     if (listed && 'amount' in listed) {
-      if (Number(listed.amount) >= Number(running)) return listed;
+      const { pricePerHour } = payable(listed.amount, listed.isList, { ...site, instanceType: type.name });
+      if (Number(pricePerHour) >= Number(twin.pricePerHour)) return listed;
       // A type must have a single price, or a node would be replaced by an identical one.
       this.#warn(
         `The catalog prices ${type.name} at ${listed.amount}, but a running node of that type costs ${running}. The higher price is used.`,
       );
     } else if (twin.isEstimated) {
       const amount = this.#raised(running, found, type, site);
-      if (Number(amount) > Number(running)) return { amount, isEstimated: true };
+      if (Number(amount) > Number(running)) return { amount, isEstimated: true, isList: twin.isList };
     }
-    return { amount: running, isEstimated: false };
+    return { amount: running, isEstimated: false, isList: twin.isList };
+  }
+
+  #isList({ name }: ClusterNode): boolean {
+    return this.#hasDiscounts && this.#nodes.get(name)?.listPricePerHour !== undefined;
   }
 
   get isSpotOverpriced(): boolean {
     return this.#levels.isSpotOverpriced;
   }
 
-  /** The note that goes with estimated offers. */
   describeEstimate({ builtIn, kind }: InstanceType): string {
     const list = builtIn && PRICE_LISTS[builtIn.cloud];
     const source = list ? `list prices in ${list.region} of ${list.date}` : 'their sizes';
@@ -134,10 +162,6 @@ export class OfferPrices {
     return `Prices of new nodes are estimated from ${source}${scaled}. For current ones, run restow prices --catalog.`;
   }
 
-  /**
-   * The note on the safety margin, if estimated offers include it.
-   * @param spotTypes the types of the estimated spot offers
-   */
   describeMargin(spotTypes: readonly InstanceType[]): string | undefined {
     const causes = [
       spotTypes.some(({ kind }) => this.#levels.hasSpotMargin(kind === 'gpu')) && 'spot nodes',
@@ -149,7 +173,7 @@ export class OfferPrices {
   }
 
   /** The estimate of a running type rises like any other, or plans would move to the type that has no real price. */
-  #raised(running: string, found: OfferPrice, type: InstanceType, site: Site): string {
+  #raised(running: string, found: Quote, type: InstanceType, site: Site): string {
     const amount = scaled(running, this.#levelOf(type, site));
     const isHigher =
       site.capacityType === 'spot' && 'amount' in found && Number(found.amount) > Number(amount);
@@ -175,11 +199,7 @@ export class OfferPrices {
     return Number(row?.pricePerHour) || undefined;
   }
 
-  #rowsOf(name = ''): readonly PriceRow[] {
-    return (this.#byType.get(folded(name)) ?? []).filter(({ pricePerHour }) => pricePerHour !== undefined);
-  }
-
-  #listed(rows: readonly PriceRow[], { name }: InstanceType, site: Site): OfferPrice | undefined {
+  #listed(rows: readonly PriceRow[], { name }: InstanceType, site: Site): Quote | undefined {
     const matching = matchingRows(rows, site);
     if (matching.length === 0) return undefined;
     if (site.os === 'windows' && matching[0].os === undefined && !this.#isOsNeutral)
@@ -189,15 +209,11 @@ export class OfferPrices {
     const highest = Math.max(...amounts);
     if (amounts.some((amount) => amount !== highest))
       this.#warn(`There are several prices for ${name}. The highest is used for new nodes.`);
-    return { amount: `${matching[amounts.indexOf(highest)].pricePerHour}`, isEstimated: false };
+    const { pricePerHour, sustainedUse: isList = this.#areListPrices } = matching[amounts.indexOf(highest)];
+    return { amount: `${pricePerHour}`, isEstimated: false, isList };
   }
 
-  #estimated(
-    rows: readonly PriceRow[],
-    type: InstanceType,
-    site: Site,
-    mayEstimateSpot: boolean,
-  ): OfferPrice {
+  #estimated(rows: readonly PriceRow[], type: InstanceType, site: Site, mayEstimateSpot: boolean): Quote {
     const onDemand =
       site.capacityType === 'spot' && mayEstimateSpot && site.os === 'linux'
         ? this.#listed(rows, type, { ...site, capacityType: 'on-demand' })
@@ -212,7 +228,7 @@ export class OfferPrices {
         usual,
         this.#level('spot', (levels) => levels.spotFromStated(type.kind === 'gpu')),
       );
-      return { amount, isEstimated: true };
+      return { amount, isEstimated: true, isList: false };
     }
     // A type that the catalog prices elsewhere, or in another way, may not exist here.
     if (type.rows.some(({ pricePerHour }) => pricePerHour !== undefined) && type.running.length === 0)
@@ -233,14 +249,11 @@ export class OfferPrices {
     // A flat rate cannot compete with the list prices of the same cloud.
     if (cloudOfType(type.name) && !builtInType(type.name) && !this.#isOtherCloud)
       return { missing: 'they have no price', flatRate: amount };
-    return { amount, isEstimated: true };
+    return { amount, isEstimated: true, isList: this.#areListPrices };
   }
 
   /** The highest price of such a node in the cluster. */
-  #running(
-    { running, capacity }: InstanceType,
-    site: Site,
-  ): { amount: string; isEstimated: boolean } | undefined {
+  #running({ running, capacity }: InstanceType, site: Site): Twin | undefined {
     if (running.length === 0) return undefined;
     const alike = running.filter(
       (node) => node.os === site.os && node.capacityType === site.capacityType && node.region === site.region,
@@ -250,15 +263,20 @@ export class OfferPrices {
     const nodes = plain.length > 0 ? plain : alike;
     const here = nodes.filter(({ zone }) => zone === site.zone);
     const twins = here.length > 0 ? here : nodes;
-    const amount = twins
-      .flatMap(({ name }) => this.#nodePrices.get(name) ?? [])
-      .reduce<string | undefined>(
-        (most, price) => (Number(price) > Number(most ?? 0) ? price : most),
-        undefined,
-      );
-    return amount === undefined
-      ? undefined
-      : { amount, isEstimated: twins.every((node) => this.#estimatedNodes.has(node)) };
+    const priceOf = (node: ClusterNode | undefined): number =>
+      Number(this.#nodes.get(node?.name ?? '')?.pricePerHour ?? 0);
+    const dearest = twins.reduce<ClusterNode | undefined>(
+      (most, node) => (priceOf(node) > priceOf(most) ? node : most),
+      undefined,
+    );
+    if (!dearest) return undefined;
+    const pricePerHour = `${this.#nodes.get(dearest.name)?.pricePerHour}`;
+    return {
+      amount: `${this.#nodePrices.get(dearest.name)}`,
+      pricePerHour,
+      isList: this.#isList(dearest),
+      isEstimated: twins.every((node) => this.#estimatedNodes.has(node)),
+    };
   }
 }
 
@@ -279,4 +297,32 @@ function scaled(amount: string, factor = 1): string {
 
 function rounded(amount: number): string {
   return formatMoney(money(amount.toFixed(6)));
+}
+
+/**
+ * The rows of the types on offer, and the prices of new nodes in each region.
+ * @param snapshot has the prices of its nodes
+ * @throws ReadError if the catalog is in another currency
+ */
+export function offerPricing(
+  snapshot: Snapshot,
+  book: PriceSources,
+  catalog: PriceSources = book,
+): { rows: readonly PriceRow[] } & Pick<CatalogSource, 'pricesIn'> {
+  const { prices: rows = [], currency } = catalog;
+  const expected = snapshot.currency ?? DEFAULT_CURRENCY;
+  if (currency !== undefined && currency !== expected)
+    throw new ReadError(`the catalog is in ${currency}, the node prices are in ${expected}`);
+  const flagged = ({ prices = [], sustainedUse = book.sustainedUse }: PriceSources): PriceRow[] =>
+    prices.map((row) => ({ ...row, sustainedUse: row.sustainedUse ?? sustainedUse }));
+  const listed = pricedRows(rows);
+  // The price file fills in the types that the catalog lists without a price.
+  const all = [
+    ...flagged(catalog),
+    ...flagged(book).filter(({ instanceType }) => listed(instanceType).length === 0),
+  ];
+  return {
+    rows,
+    pricesIn: (workers, cluster, warn) => new OfferPrices(all, snapshot, workers, warn, cluster),
+  };
 }

@@ -1,13 +1,14 @@
 /** The factors by which the running nodes' prices raise the estimates for new nodes. */
-import { DEFAULT_CURRENCY, type Snapshot } from '../../model/snapshot.ts';
-import { memoized } from '../../model/values/memoized.ts';
-import { builtInType } from '../machines/built-in.ts';
-import { archOfType, cloudOfType } from '../machines/names.ts';
-import { sustainedUsePercent } from '../machines/sustained-use.ts';
-import { isAlibabaSpot } from '../nodes/capacity-type.ts';
-import { estimateNode, RATES } from '../nodes/estimate.ts';
-import type { ClusterNode } from '../nodes/node.ts';
-import { isGpuNode } from './instance-types.ts';
+
+import { isGpuNode } from '../kubernetes/groups/instance-types.ts';
+import { builtInType } from '../kubernetes/machines/built-in.ts';
+import { archOfType, cloudOfType } from '../kubernetes/machines/names.ts';
+import { isAlibabaSpot } from '../kubernetes/nodes/capacity-type.ts';
+import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
+import { memoized } from '../model/values/memoized.ts';
+import { estimateNode, RATES } from './estimate.ts';
+import { sustainedUsePercent } from './sustained-use.ts';
 
 /** To replace spot nodes or an unknown Arm family, an estimate must be cheaper by this factor. */
 export const SAFETY_MARGIN = 1.2;
@@ -25,6 +26,7 @@ export interface PricedNode {
   readonly node: ClusterNode;
   readonly price: number;
   readonly isEstimated: boolean;
+  readonly isList: boolean;
   /** For a spot node: the stated on-demand price of its type. */
   readonly onDemandPrice: number | undefined;
 }
@@ -44,13 +46,17 @@ export class PriceLevels {
   readonly #gpuSpotRatio: number;
   readonly #byDiscount = memoized((discount: number) => this.#onDemandFactor(discount));
 
-  constructor(nodes: readonly PricedNode[], { currency = DEFAULT_CURRENCY, assumptions }: Snapshot) {
+  constructor(
+    nodes: readonly PricedNode[],
+    { currency = DEFAULT_CURRENCY }: Snapshot,
+    areListPrices: boolean,
+  ) {
     const onDemand = select(nodes, 'on-demand', false);
     const spot = select(nodes, 'spot', false);
     this.#onDemandNodes = onDemand.filter(({ node }) => cloudOfType(node.instanceType));
     const unknownArm = this.#onDemandNodes.filter(isUnknownArm).length;
     this.#isInDollars = currency === DEFAULT_CURRENCY;
-    this.#areListPrices = Boolean(assumptions?.sustainedUse);
+    this.#areListPrices = areListPrices;
     this.#isMostlySpot = spot.length >= onDemand.length;
     this.#isMostlyUnknownArm = unknownArm > 0 && unknownArm >= this.#onDemandNodes.length / 2;
     this.#maxShare = nodes.some(({ node }) => isAlibabaSpot(node.labels)) ? MAX_ALIBABA_SHARE : MAX_SHARE;
@@ -98,9 +104,9 @@ export class PriceLevels {
   /** @param discount the sustained-use discount of the new type */
   #onDemandFactor(discount: number): number | undefined {
     if (!this.#isInDollars && !this.#onDemandNodes.some(isComparable)) return undefined;
-    const ratio = medianRatio(this.#onDemandNodes, ({ node, price, isEstimated }) => {
+    const ratio = medianRatio(this.#onDemandNodes, ({ node, price, isEstimated, isList }) => {
       // A stated price may include a sustained-use discount that the new type does not get.
-      const own = isEstimated ? 0 : this.#discountOf(node.instanceType, node.os);
+      const own = isEstimated || isList ? 0 : this.#discountOf(node.instanceType, node.os);
       return (price / referencePrice(node)) * Math.max(1, (1 - discount) / (1 - own));
     });
     const factor = (ratio ?? 1) * (this.#isMostlyUnknownArm ? SAFETY_MARGIN : 1);

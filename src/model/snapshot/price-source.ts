@@ -1,0 +1,12 @@
+import { z } from 'zod';
+
+export const PriceSource = z
+  .enum(['annotation', 'opencost', 'built-in', 'flat-rate'])
+  .describe(
+    'Where `pricePerHour` comes from. Absent for a price that you stated. `built-in` and `flat-rate` are estimates, which any other source replaces.',
+  );
+export type PriceSource = z.infer<typeof PriceSource>;
+
+export function isEstimate({ priceSource }: { priceSource?: PriceSource | undefined }): boolean {
+  return priceSource === 'built-in' || priceSource === 'flat-rate';
+}
