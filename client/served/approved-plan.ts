@@ -9,17 +9,20 @@ import { revealed } from '../anonymous/pseudonyms.ts';
 import { Failure } from '../terminal/failure.ts';
 
 /** @returns undefined if no plan is approved @throws Failure */
-export async function approvedPlan(service: Service): Promise<(Listed & { plan: Plan }) | undefined> {
+export async function approvedPlan(service: Service): Promise<Listed | undefined> {
   const all = await service.allApproved(new AbortController().signal, false);
   const drained = new Map<string, ReadonlySet<string>>();
   for (const { id } of all.length > 1 ? all : []) drained.set(id, drainedNodes(await planOf(service, id)));
-  const first = drainsFirst(all, ({ id }) => drained.get(id) ?? new Set()).at(0);
-  return first && { ...first, plan: await planOf(service, first.id) };
+  return drainsFirst(all, ({ id }) => drained.get(id) ?? new Set()).at(0);
 }
 
 /** @throws Failure */
 export async function planOf(service: Service, id: string): Promise<Plan> {
-  const document = await service.plan(id);
+  return readServed(await service.plan(id), id);
+}
+
+/** @throws Failure */
+export function readServed(document: unknown, id: string): Plan {
   const plan = readPlan(document);
   if ('errors' in plan)
     throw new Failure(`this version cannot read the plan ${id}: ${errorLine(plan.errors[0])}`, 2);

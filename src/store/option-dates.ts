@@ -1,4 +1,4 @@
-/** When each of a deployment's options last changed. It is a text, because earlier servers refuse a shared database after a migration. */
+/** When each of a deployment's options last changed. It is a text beside the options. */
 import type { OptionDates } from '../model/options/dates.ts';
 import type { StoredDeployment } from './deployments.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';

@@ -32,11 +32,14 @@ export interface Change {
   others?: Statement[];
   /** The answer, if the change is not the one that was requested. */
   refusal?: RequestProblem;
+  /** Further fields of the answer. */
+  shown?: object;
 }
 
 /**
  * Updates the plan that a request names, and writes an audit entry.
  * @param decide computes the change, unless the request repeats one that was made; called again after a concurrent update
+ * @param shownAgain the further fields for a repeated request
  */
 export async function answerChange(
   context: Context<AppEnv>,
@@ -44,15 +47,19 @@ export async function answerChange(
   action: string,
   decide: (found: Found) => Change | 'repeated' | Promise<Change | 'repeated'>,
   status: 200 | 201 = 200,
+  shownAgain?: (found: Found) => Promise<object>,
 ): Promise<Response> {
   const store = storeOf(context);
   for (;;) {
     const known = await findPlan(context);
     const { deployment, plan } = known;
     const now = service.now();
-    const change = await decide({ ...known, state: stateNow(plan, deployment, now), now });
-    if (change === 'repeated')
-      return context.json(planShown(plan, deployment, now), status, { 'Idempotent-Replayed': 'true' });
+    const found = { ...known, state: stateNow(plan, deployment, now), now };
+    const change = await decide(found);
+    if (change === 'repeated') {
+      const shown = { ...planShown(plan, deployment, now), ...(await shownAgain?.(found)) };
+      return context.json(shown, status, { 'Idempotent-Replayed': 'true' });
+    }
     const changes = { changedAt: now, ...change.plan };
     const id = drawId('evt', service);
     const data = { deployment: deployment.name, plan: plan.id };
@@ -64,7 +71,7 @@ export async function answerChange(
     if (!(await changePlan(store, deployment, plan, changes, others))) continue;
     if (change.event) await service.wakeEvents();
     if (change.refusal) throw change.refusal;
-    return context.json(planShown({ ...plan, ...changes }, deployment, now), status);
+    return context.json({ ...planShown({ ...plan, ...changes }, deployment, now), ...change.shown }, status);
   }
 }
 

@@ -1,4 +1,4 @@
-/** An agent must know which of a deployment's options are newer than a plan, whose request may override the others. */
+/** A claim must know which of a deployment's options are newer than a plan, whose request may override the others. */
 
 export const CHANGED_AT_HEADER = 'Restow-Changed-At';
 
@@ -9,8 +9,4 @@ export function formatOptionDates(dates: OptionDates): string {
   return Object.entries(dates)
     .map(([name, at]) => `${name}=${at}`)
     .join(', ');
-}
-
-export function parseOptionDates(header: string): OptionDates {
-  return Object.fromEntries(header.matchAll(/(\w+)=(\d+)/g).map(([, name, at]) => [name, Number(at)]));
 }

@@ -40,5 +40,5 @@ export async function claimsOutdatedMoves(
   Agent: typeof Service,
 ): Promise<void> {
   const id = await outdated(url, deployment);
-  assert.equal(await new Agent({ url, deployment }, undefined).claim(id, 60, true), 1);
+  assert.ok(await new Agent({ url, deployment }, undefined).claim(id, 60, true));
 }

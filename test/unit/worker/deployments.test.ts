@@ -2,7 +2,6 @@ import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import hand from '../../../examples/hand/snapshot.json';
 import { canonicalSnapshot, snapshotDigest } from '../../../src/model/canonical.ts';
-import { parseOptionDates } from '../../../src/model/options/dates.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { clearOld } from '../../../src/store/clear-old.ts';
 import { tellOfStale } from '../../../src/store/stale-snapshots.ts';
@@ -165,7 +164,8 @@ test('each option has the date of its last change', async () => {
   await ask('PUT', '/shop/snapshot', snapshot);
   const datesAfter = async (options: object) => {
     await ask('PUT', '/shop/options', options);
-    return parseOptionDates((await ask('GET', '/shop/options')).headers.get('Restow-Changed-At') ?? '');
+    const header = (await ask('GET', '/shop/options')).headers.get('Restow-Changed-At') ?? '';
+    return Object.fromEntries(header.matchAll(/(\w+)=(\d+)/g).map(([, name, at]) => [name, Number(at)]));
   };
   const first = await datesAfter({ maxMoves: 1, maxSlots: 1, keepSpread: true });
   const second = await datesAfter({ maxMoves: 2, maxSlots: 1 });

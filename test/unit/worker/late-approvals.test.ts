@@ -427,3 +427,56 @@ test.each([
     expect(await claim(plan)).toMatch(outcome);
   },
 );
+
+test('a claim returns the plan under the limits that were set after it, and so does its repetition', async () => {
+  const path = await propose({ options: { maxMoves: 9 } });
+  await ask('POST', `${path}/approve`, {});
+  daysAhead = 1;
+  await ask('PUT', '/options', { exclude: { workloads: ['default/c'] }, maxMoves: 5, workLimit: 9_000 });
+  const compliance = [{ workloads: ['default/c'] }];
+  await ask('PUT', '/targets', { targets: [], compliance });
+  const terms = await ask('GET', `${path}/terms`);
+  expect(terms).toMatchObject({
+    plan: { options: { exclude: { workloads: ['default/c'] } }, rules: { options: { maxMoves: 5 } } },
+    restarts: [],
+    compliance,
+  });
+  expect(Object.keys(terms.changedOptions).sort()).toEqual(['exclude', 'maxMoves']);
+  for (const _ of ['first', 'again']) {
+    const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': 'run' };
+    const answer = await app.request(`${ROOT}${path}/claims`, {
+      method: 'POST',
+      headers,
+      body: '{"seconds":60}',
+    });
+    expect(await answer.json()).toMatchObject({ state: 'claimed', terms });
+  }
+});
+
+test.each([
+  [{ exclude: { workloads: ['default/a'] } }, true, /default\/a may not move/],
+  [{ keep: { nodes: ['b'] } }, true, /b may not be removed/],
+  [{ headroom: { cpu: '50%' } }, false, /options have changed/],
+  [{ maxMoves: 1 }, false, /options have changed/],
+])('after the options %j, a claim that repairs (%j) is refused', async (options, repairs, why) => {
+  const path = await propose({ repairs });
+  await ask('POST', `${path}/approve`, {});
+  daysAhead = 1;
+  await ask('PUT', '/options', options);
+  expect((await ask('GET', `${path}/review`)).objection).toMatch(why);
+  expect((await ask('GET', `${path}/terms?repairs=${repairs}`)).detail).toMatch(why);
+  expect((await ask('GET', path)).state).toBe('approved');
+  expect((await ask('POST', `${path}/claims`, { seconds: 60, repairs })).detail).toMatch(why);
+  expect((await ask('GET', path)).state).toBe('lapsed');
+});
+
+test('a limit that a repair can keep, or that the request overrode, refuses no claim', async () => {
+  await ask('PUT', '/snapshot', cluster());
+  await ask('PUT', '/options', { maxMoves: 1 });
+  const path = await propose({ options: { maxMoves: 9 } });
+  await ask('POST', `${path}/approve`, {});
+  daysAhead = 1;
+  expect((await ask('GET', `${path}/terms`)).changedOptions).toEqual({});
+  await ask('PUT', '/options', { maxMoves: 1, headroom: { cpu: '50%' } });
+  expect((await ask('POST', `${path}/claims`, { seconds: 60, repairs: true })).state).toBe('claimed');
+});

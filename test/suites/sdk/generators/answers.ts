@@ -124,7 +124,7 @@ async function runDeployment(ask: Ask) {
   const claim = { at: [...at, (await ask('planDeployment', { at, headers: WAIT })).id, '1'] };
   await askEach(
     ask,
-    'getDeploymentPlan getDeploymentPlanScores reviewPlan approvePlan claimPlan renewClaim',
+    'getDeploymentPlan getDeploymentPlanScores reviewPlan approvePlan getClaimTerms claimPlan renewClaim',
     claim,
   );
   const changed = JSON.stringify(bill)

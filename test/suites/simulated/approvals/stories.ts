@@ -220,7 +220,7 @@ const WAITING: Story[] = [
     'the deployment excludes web',
     () => ask('PUT', '/options', NO_WEB),
     'a',
-    /^failed .*web may not move/,
+    /^lapsed .*web may not move/,
   ),
   whileWaiting('headroom is added', withPlanning(HEADROOM), 'a', /^failed .*of 1600m/s),
   whileWaiting(

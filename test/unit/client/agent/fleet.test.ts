@@ -42,7 +42,7 @@ test('an agent reads its rotated token, and keeps its claim', async () => {
   await service.send(readExample('hand').snapshot);
   const { id } = await ask('/rotated/plans', 'POST');
   await ask(`/rotated/plans/${id}/approve`, 'POST');
-  expect(await service.claim(id, 60)).toBe(1);
+  expect(await service.claim(id, 60)).toMatchObject({ number: 1 });
   await rotate('1h ago');
   await expect(service.renew(id, 1, 60, 'late')).rejects.toThrow('401: The token has expired');
   await rotate('2h');

@@ -197,7 +197,7 @@ test('the agent binds a run to the compliance rules that its plan follows', () =
   const followed = [{ workloads: ['shop/web'], locations: ['b'] }, { workloads: ['shop/other'] }];
   const ignored = [{ workloads: ['shop/web'], locations: ['spare'] }, { workloads: ['shop/web'] }];
   const config = { policy: { namespaces: ['shop'] }, prices: {}, runPolicy: {} };
-  expect(validatePlan(plan, cluster(WEB), config, 0, [...ignored, ...followed])).toMatchObject({
+  expect(validatePlan(plan, cluster(WEB), config, 0, [...ignored, ...followed], true)).toMatchObject({
     runSpec: { approval: { compliance: followed } },
   });
 });

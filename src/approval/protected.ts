@@ -1,21 +1,25 @@
-/** Enforces the agent's `include`, `exclude` and `keep` on a plan that may have been made without them. */
+/** Enforces `include`, `exclude` and `keep` on a plan that may have been made without them. */
 
-import { withExistingNames } from '../../src/model/options/existing.ts';
-import { resolveExclusion, withWholeOwners } from '../../src/model/options/taking-part.ts';
-import type { Options } from '../../src/model/options.ts';
-import type { Move, Plan } from '../../src/model/plan.ts';
-import { excluding } from '../../src/model/request/agent-limits.ts';
-import type { Snapshot } from '../../src/model/snapshot.ts';
-import { someOf } from '../../src/planning/report/wording.ts';
-import type { RunScope } from '../../src/rules/run-scope.ts';
-import { withCurrentWorkloads } from '../../src/rules/slot-check.ts';
+import { withExistingNames } from '../model/options/existing.ts';
+import { resolveExclusion, withWholeOwners } from '../model/options/taking-part.ts';
+import type { Options } from '../model/options.ts';
+import type { Move, Plan } from '../model/plan.ts';
+import { excluding } from '../model/request/agent-limits.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { someOf } from '../planning/report/wording.ts';
+import type { RunScope } from '../rules/run-scope.ts';
+import { withCurrentWorkloads } from '../rules/slot-check.ts';
 
-/** What the plan changes although a setting protects it. A drain may name a kept node. */
+/**
+ * What the plan changes although a setting protects it. A drain may name a kept node.
+ * @param section what the messages put before a setting's name
+ */
 export function protectedChanges(
   settings: Options,
   snapshot: Snapshot,
   moves: readonly Move[],
   { drain, required }: RunScope,
+  section: string,
 ): string[] {
   const own = withWholeOwners(snapshot, settings);
   const moved = withCurrentWorkloads(moves, snapshot).map(({ workload }) => workload);
@@ -29,15 +33,15 @@ export function protectedChanges(
     ...(['include', 'exclude'] as const).flatMap((name) => {
       const { nodes, workloads } = resolveExclusion(snapshot, { [name]: own[name] });
       return [
-        ...about(moved, workloads, `may not move (planning.${name})`),
-        ...about(touched, nodes, `may not gain or lose pods (planning.${name})`),
+        ...about(moved, workloads, `may not move (${section}.${name})`),
+        ...about(touched, nodes, `may not gain or lose pods (${section}.${name})`),
       ];
     }),
-    ...about(removed, own.keep?.nodes ?? [], 'may not be removed (planning.keep)'),
+    ...about(removed, own.keep?.nodes ?? [], `may not be removed (${section}.keep)`),
   ];
 }
 
-/** The plan with the agent's exclusions among its own, so that they bind its repairs. */
+/** The plan with these exclusions among its own, so that they bind its repairs. */
 export function withProtection(plan: Plan, settings: Options, snapshot: Snapshot): Plan {
   if (!settings.include && !settings.exclude) return plan;
   const own = withExistingNames(snapshot, withWholeOwners(snapshot, settings));

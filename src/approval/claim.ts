@@ -1,0 +1,89 @@
+/** Decides what the claim of an approved plan covers, for every executor alike. */
+import type { Options } from '../model/options.ts';
+import { limitsAmong } from '../model/request/agent-limits.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { stillHolds } from '../rules/later-check.ts';
+import { scopeOf } from '../rules/run-scope.ts';
+import { movesOf } from '../rules/slot-check.ts';
+import { complianceOf } from '../store/deployment-targets.ts';
+import { deploymentText, latestSnapshot } from '../store/deployments.ts';
+import { optionDatesOf } from '../store/option-dates.ts';
+import type { TenantStore } from '../store/tenant-store.ts';
+import { coverageOf } from './coverage.ts';
+import { protectedChanges } from './protected.ts';
+import {
+  agentRepairs,
+  type Judged,
+  judgeStored,
+  minimumSavingOf,
+  NO_MOVES,
+  planOf,
+  whyWithdrawn,
+} from './stored.ts';
+import { type ClaimTerms, underLimits } from './terms.ts';
+import type { Verdict } from './verdict.ts';
+
+/** It has terms unless it has an objection. */
+export interface ClaimVerdict extends Verdict {
+  readonly terms?: ClaimTerms;
+}
+
+/** @param repairs what the claimant declares. By default, what the deployment's agent has declared. */
+export async function judgeClaim(
+  store: TenantStore,
+  found: Judged,
+  repairs?: boolean,
+): Promise<ClaimVerdict> {
+  const withdrawn = await whyWithdrawn(store, found);
+  const verdict = withdrawn
+    ? { holds: false, objection: withdrawn }
+    : await judgeStored(store, found, repairs);
+  if (verdict.objection) return verdict;
+  const latest = await latestSnapshot(store, found);
+  const terms = await termsOf(store, found, latest);
+  if (!terms) return NO_MOVES;
+  const { plan, changedOptions } = terms;
+  const broken = protectedChanges(
+    changedOptions,
+    latest,
+    movesOf(plan.slots),
+    scopeOf(plan, latest),
+    'options',
+  );
+  if (Object.keys(changedOptions).length > 0 && !(repairs ?? (await agentRepairs(store, found)))) {
+    const check = stillHolds(latest, plan);
+    broken.push(...('errors' in check ? check.errors : check.violations).map(({ message }) => message));
+  }
+  return broken.length > 0
+    ? { holds: false, objection: `the deployment's options have changed: ${broken[0]}` }
+    : { ...verdict, terms };
+}
+
+/** @returns undefined if the plan's moves are no longer stored */
+export async function termsOf(
+  store: TenantStore,
+  found: Judged,
+  latest: Snapshot,
+): Promise<ClaimTerms | undefined> {
+  const approved = await planOf(store, found, found.plan.id);
+  if (!approved) return undefined;
+  const changedOptions = await limitsSince(store, found);
+  return {
+    plan: underLimits(approved, changedOptions, latest),
+    changedOptions,
+    restarts: coverageOf(approved, latest).restarts,
+    compliance: await complianceOf(store, found.deployment.id),
+    minimumSaving: minimumSavingOf(found),
+  };
+}
+
+/** The deployment's limits that were set after the plan was made. Its request may have overridden earlier ones on purpose. */
+async function limitsSince(store: TenantStore, { deployment, plan }: Judged): Promise<Options> {
+  const json = deployment.options && (await deploymentText(store, deployment.id, deployment.options));
+  if (!json) return {};
+  const dates = await optionDatesOf(store, deployment);
+  const { permitted: _, ...options } = JSON.parse(json);
+  return Object.fromEntries(
+    Object.entries(limitsAmong(options)).filter(([name]) => (dates[name] ?? 0) > plan.createdAt),
+  );
+}
