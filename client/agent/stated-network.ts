@@ -1,5 +1,7 @@
+import { callEnds } from '../../src/model/network/externals.ts';
 import { withTrafficPrices } from '../../src/model/request/traffic-prices.ts';
-import { refKey, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { refKey, type Snapshot } from '../../src/model/snapshot.ts';
+import { possibleEnds } from '../../src/network/daemon-calls.ts';
 import { isLatencyNote } from '../../src/network/region-latency.ts';
 import type { StatedNetwork } from '../../src/network/stated-network.ts';
 import { withNetwork } from '../../src/network/with-network.ts';
@@ -18,7 +20,7 @@ export function withStandingNetwork(
     ...paths.flatMap(({ workloads }) => workloads),
   ];
   const gone = new Set(named.map((ref) => refKey(ref))).difference(
-    new Set(snapshot.workloads.map(workloadKey)),
+    possibleEnds(snapshot).union(callEnds({ workloads: [], externals: network.externals })),
   );
   for (const name of gone) warn(`networkFile: ignored the calls of ${name}, which has no pods`);
   const joined = withNetworkFile(...withoutIdleCalls(snapshot, network, gone), 'networkFile', warn);

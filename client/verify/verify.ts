@@ -2,6 +2,7 @@ import { billFor } from '../../src/model/check/bill.ts';
 import { indexSnapshot } from '../../src/model/check/indexed-snapshot.ts';
 import { limitsMet } from '../../src/model/check/missed-limits.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
+import { withStandIns } from '../../src/model/network/externals.ts';
 import { nodesToRemove } from '../../src/model/plan/removable.ts';
 import { isItemized } from '../../src/model/plan/statement.ts';
 import type { Plan } from '../../src/model/plan.ts';
@@ -81,7 +82,7 @@ export function verify(plan: Plan, snapshot: Snapshot, outstayed: readonly strin
   const cost = costNow(plan, snapshot);
   const bill = billNow(plan, snapshot);
   const known = nodesOf(plan);
-  const limits = limitsMet(indexSnapshot(underRules(snapshot, carriedBy(plan))));
+  const limits = limitsMet(indexSnapshot(withStandIns(underRules(snapshot, carriedBy(plan)))));
   return {
     outcome: outcomeOf(states, { ...cost, ...(bill && { now: undefined, ...bill }) }),
     emptied: states,

@@ -7,6 +7,10 @@ export const LIMITS = {
   workloads: 200_000,
   replicas: 300_000,
   calls: 200_000,
+  /** Externals, the locations of each, and its share in one location. */
+  externals: 1_000,
+  externalLocations: 100,
+  externalShare: 1_000,
   /** Paths with a latency limit, and workloads along each. */
   paths: 2_000,
   pathWorkloads: 20,

@@ -2,6 +2,7 @@
 
 import { formatDecimal } from '../model/decimal.ts';
 import { LIMITS } from '../model/limits.ts';
+import { asWorkload } from '../model/network/externals.ts';
 import { NANO_EXPONENT, parseQuantity } from '../model/quantity.ts';
 import { ownerKey, workloadsByOwner } from '../model/replicas/owners.ts';
 import type { LatencyPath } from '../model/snapshot/paths.ts';
@@ -17,7 +18,9 @@ const pairOf = ({ from, to }: Call): string => `${refKey(from)} ${refKey(to)}`;
 export function withOwnerCalls(snapshot: Snapshot): Snapshot {
   const { calls, paths } = snapshot;
   if (!calls && !paths) return snapshot;
-  const owners = workloadsByOwner(snapshot);
+  // An external is one part, and only the shares of the other end's parts matter.
+  const externals = (snapshot.externals ?? []).map((external) => asWorkload(external, { anywhere: 1 }));
+  const owners = workloadsByOwner({ ...snapshot, workloads: [...snapshot.workloads, ...externals] });
   const byOwners = Map.groupBy(calls ?? [], ({ from, to }) => `${ownerOf(from)} ${ownerOf(to)}`);
   return {
     ...snapshot,

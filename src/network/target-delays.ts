@@ -1,4 +1,5 @@
 /** What a snapshot says about the calls below a response-time target. */
+
 import {
   type CallDelay,
   callDelay,
@@ -6,6 +7,7 @@ import {
   roundTripFloor,
   routesOf,
 } from '../model/network/call-delay.ts';
+import { withStandIns } from '../model/network/externals.ts';
 import { latencyTable, locationOf } from '../model/network/latency-table.ts';
 import { longestRoundTrip } from '../model/network/longest-round-trip.ts';
 import { zonesOfLocations } from '../model/network/routes.ts';
@@ -21,10 +23,11 @@ export function floorOf({ options }: PlanRequest): number {
 
 /** @returns the delay of a call in the snapshot's placement */
 export function callDelays(
-  snapshot: Snapshot,
+  given: Snapshot,
   between: (caller: string, callee: string) => number,
   floor: number,
 ): (call: Call) => CallDelay {
+  const snapshot = withStandIns(given);
   const locations = new Map(snapshot.nodes.map((node) => [node.name, locationOf(node)]));
   const workloads = new Map(snapshot.workloads.map((workload) => [workloadKey(workload), workload]));
   const [routeOf, zones] = [routesOf(snapshot), zonesOfLocations(snapshot.nodes)];

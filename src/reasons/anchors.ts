@@ -1,12 +1,14 @@
 /** Finds the workloads that cannot go to a cheaper location, and whose latency limits keep others from it too. */
+
 import { hasDistantLocations } from '../model/network/distant-locations.ts';
 import { locationOf } from '../model/network/latency-table.ts';
-import { inForce } from '../model/options/in-force.ts';
+import { inForceWithCalls } from '../model/options/in-force.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import { volumesOf, volumeTerms } from '../model/problem/volumes.ts';
 import { mayArrive, type Problem } from '../model/problem.ts';
 import { resourceUnits } from '../model/quantity.ts';
 import { replicasOf } from '../model/replicas/replicas.ts';
+import { isStandIn } from '../model/snapshot/externals.ts';
 import { forbiddenRestarts } from '../model/snapshot/restarts.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { toProblem } from '../model/to-problem.ts';
@@ -34,11 +36,12 @@ export function anchorsOf(snapshot: Snapshot, { reserve: _, ...given }: Resolved
   const problem = toProblem(snapshot, options);
   const found = reachOf(problem);
   if (!found) return [];
-  const named = new Map(inForce(snapshot, options).nodes.map((node) => [node.name, node]));
+  const called = inForceWithCalls(snapshot, options);
+  const named = new Map(called.nodes.map((node) => [node.name, node]));
   const nodes = problem.nodeNames.map((name) => named.get(name) as Node);
   const wanted = deniedNodes(problem, nodes, found.reach);
   const ties = new Ties(problem);
-  const workloads = new Map(snapshot.workloads.map((workload) => [workloadKey(workload), workload]));
+  const workloads = new Map(called.workloads.map((workload) => [workloadKey(workload), workload]));
   const anchors = new Map<number, Anchor>();
   for (const [group, w] of problem.groupWorkload.entries()) {
     const staysFarFrom = (target: number, limit: number): boolean =>
@@ -51,7 +54,8 @@ export function anchorsOf(snapshot: Snapshot, { reserve: _, ...given }: Resolved
         ({ partner, limit }) =>
           wanted.has(partner) && staysFarFrom(problem.location[wanted.get(partner) as number], limit),
       );
-    if (!tie || anchors.has(w)) continue;
+    // Nothing that a user could change would let an external move.
+    if (!tie || anchors.has(w) || isStandIn(nodes[problem.groupNode[group]])) continue;
     const workload = problem.workloadNames[w];
     anchors.set(w, {
       workload,

@@ -1,7 +1,9 @@
 /** The latency limits that a rollback keeps. A return of only some pods is a new placement, which could break them. */
+
 import { indexSnapshot } from '../model/check/indexed-snapshot.ts';
 import { missedLimits } from '../model/check/missed-limits.ts';
 import { bothPlacements } from '../model/check/network-effects.ts';
+import { withStandIns } from '../model/network/externals.ts';
 import { latencyTable } from '../model/network/latency-table.ts';
 import type { Target } from '../model/options/target.ts';
 import { DEFAULT_LATENCY_FLOOR, NO_LIMIT } from '../model/snapshot/keep-latency.ts';
@@ -11,7 +13,7 @@ import type { Network } from '../network/with-network.ts';
 
 /** The missed limits of calls and paths, each as `shop/web -> shop/db`. */
 export function missedIn(snapshot: Snapshot): Set<string> {
-  const indexed = indexSnapshot(snapshot);
+  const indexed = indexSnapshot(withStandIns(snapshot));
   const missed = missedLimits(indexed, bothPlacements(indexed, [])[0]);
   return new Set(missed.map(({ workloads }) => nameOf(workloads.map((w) => indexed.workloads[w].key))));
 }
@@ -19,6 +21,7 @@ export function missedIn(snapshot: Snapshot): Set<string> {
 /** The calls and paths whose names match. */
 export function limitsWhere(network: Network, matches: (name: string) => boolean): Network {
   return {
+    ...(network.externals && { externals: network.externals }),
     calls: network.calls?.filter(({ from, to }) => matches(nameOf([from, to]))),
     paths: network.paths?.filter(({ workloads }) => matches(nameOf(workloads))),
   };
@@ -78,5 +81,8 @@ export function limitsHeldBefore(
       : { ...call, maxLatencyMicroseconds: limit };
   });
   const paths = current.paths?.filter((path) => !missed.has(nameOf(path.workloads))) ?? [];
-  return calls.length + paths.length > 0 ? { latency: current.latency, calls, paths } : undefined;
+  const { latency, externals } = current;
+  return calls.length + paths.length > 0
+    ? { latency, calls, paths, ...(externals && { externals }) }
+    : undefined;
 }

@@ -4,6 +4,7 @@ import type { Node, Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { withBill, withCommitments } from './bill.ts';
 import { withGroupLimit, withSpot } from './choices.ts';
 import { withComplianceRules } from './compliance.ts';
+import { withExternal } from './externals.ts';
 import { drawnRestarts, withMembers } from './kind-rules.ts';
 import { largerSnapshot } from './larger-snapshot.ts';
 import { drawnReserve, mixedOptions, mixedSnapshot } from './mixed-request.ts';
@@ -20,11 +21,12 @@ export interface Request {
  * A request in which every feature may meet every other. Each is drawn by itself (probabilities in percent): pending pods
  * (75), for which the plan makes room (35) or keeps it; the reserve (35); a catalog (50), often with a limit; commitments (40), a quarter of
  * them with traffic prices; GPUs (40), half of them shared by card; restarts (30); a minimum saving (20); spot nodes (10);
- * compliance rules (8); and the rules and options of `mixedSnapshot` (35).
+ * compliance rules (8); an external (7); and the rules and options of `mixedSnapshot` (35).
  * @param size `tiny` has at most five nodes, three replicas and two pending pods, which suits brute force
  */
 export function allFeatures(seed: number, size: 'tiny' | 'larger'): Request {
   const { snapshot, options } = unruled(seed, size);
+  if (seed % 12 === 2 && !snapshot.trafficPrices) return { snapshot: withExternal(snapshot, seed), options };
   if (seed % 12 !== 7) return { snapshot, options };
   const drained = options.drain?.nodes ?? options.evacuate?.nodes;
   return { snapshot: withCompliance(withComplianceRules(snapshot, seed), [], drained), options };

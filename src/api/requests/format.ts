@@ -37,7 +37,7 @@ const FILES = {
   catalog:
     'Lets the plan add nodes. `true`: of the types in `prices`, or without any the built-in ones. Otherwise a catalog, in the forms of `prices`.',
   network:
-    'Latency, calls, paths and bandwidth, as in a snapshot. `calls` and `amendCalls` change or add single calls. Each other field replaces that of the snapshot. The whole field, or its `latency`, may also be the text of a CSV or Markdown table of round trips that names its unit. Latencies between regions apply to their zones.',
+    'Latency, calls, paths, externals and bandwidth, as in a snapshot. `calls` and `amendCalls` change or add single calls. Each other field replaces that of the snapshot. The whole field, or its `latency`, may also be the text of a CSV or Markdown table of round trips that names its unit. Latencies between regions apply to their zones.',
   config:
     'A settings file, as an object or its text. Everything else in the request overrides it, and its paths and URLs are never read.',
 };

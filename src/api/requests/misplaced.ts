@@ -11,7 +11,7 @@ const ROUTES: ReadonlyMap<string, string> = new Map([
   ...['plan', 'workloads'].map((name) => [name, 'POST /v1/scores'] as const),
 ]);
 
-const OF_NETWORK: readonly string[] = ['latency', 'paths', 'bandwidth', 'amendCalls'];
+const OF_NETWORK: readonly string[] = ['latency', 'paths', 'externals', 'bandwidth', 'amendCalls'];
 
 /**
  * @param own the route's fields beside the planning settings

@@ -1,7 +1,7 @@
 import { indexSnapshot } from '../check/indexed-snapshot.ts';
 import { bothPlacements, reachedBy } from '../check/network-effects.ts';
 import { replay } from '../check/replay.ts';
-import { inForce, targetNodes } from '../options/in-force.ts';
+import { inForceWithCalls, targetNodes } from '../options/in-force.ts';
 import type { Plan } from '../plan.ts';
 import type { Snapshot } from '../snapshot.ts';
 
@@ -20,7 +20,7 @@ export function* connectionsAfter(
   snapshot: Snapshot,
   plan: Pick<Plan, 'slots' | 'options'>,
 ): Generator<Connection> {
-  const indexed = indexSnapshot(inForce(snapshot, plan.options, targetNodes(plan)));
+  const indexed = indexSnapshot(inForceWithCalls(snapshot, plan.options, targetNodes(plan)));
   const { network, allCalls = [] } = indexed;
   const [, placed] = bothPlacements(indexed, replay(indexed, plan));
   const isOneWay = snapshot.latency?.measure === 'one-way';

@@ -4,7 +4,7 @@ import { chargesAfter } from '../check/bill.ts';
 import { indexSnapshot } from '../check/indexed-snapshot.ts';
 import { replay } from '../check/replay.ts';
 import { formatMoney } from '../decimal.ts';
-import { inForce, targetNodes } from '../options/in-force.ts';
+import { inForceWithCalls, targetNodes } from '../options/in-force.ts';
 import { withPlacedPods } from '../plan/with-places.ts';
 import type { Plan, Warning } from '../plan.ts';
 import { parseAmount } from '../score.ts';
@@ -39,7 +39,7 @@ export function estimatedTraffic(
 }
 
 function chargesOf(snapshot: Snapshot, plan: Plan): BeforeAndAfter {
-  const today = inForce(snapshot, plan.options, targetNodes(plan));
+  const today = inForceWithCalls(snapshot, plan.options, targetNodes(plan));
   const trafficOf = (cluster: Snapshot, slots: Plan['slots']): string => {
     const indexed = indexSnapshot(cluster);
     return formatMoney(chargesAfter(indexed, {}, replay(indexed, { slots }), new Set()).traffic ?? 0n);

@@ -4,7 +4,7 @@ import { statedHolds } from '../check/holds/stated.ts';
 import { indexSnapshot } from '../check/indexed-snapshot.ts';
 import { replay } from '../check/replay.ts';
 import { startedBy } from '../check/started-calls.ts';
-import { inForce, targetNodes } from '../options/in-force.ts';
+import { inForceWithCalls, targetNodes } from '../options/in-force.ts';
 import type { Plan } from '../plan.ts';
 import type { Snapshot } from '../snapshot.ts';
 
@@ -15,7 +15,7 @@ import type { Snapshot } from '../snapshot.ts';
  */
 export function laterTrafficRise(snapshot: Snapshot, plan: Plan, only?: ReadonlySet<string>): bigint {
   const { options } = plan;
-  const given = inForce(snapshot, options, targetNodes(plan));
+  const given = inForceWithCalls(snapshot, options, targetNodes(plan));
   const deployment = indexSnapshot(given, options);
   const context = { deployment, options, plan, replay: replay(deployment, plan) };
   const { drift, indexed } = new AfterPlan(context, startedBy(given, options, plan), 0n);

@@ -4,14 +4,15 @@ import { type ErrorList, show } from '../values/error-list.ts';
 import { WorkloadRef } from '../values/names.ts';
 import { MAX_EXACT } from '../values/scale.ts';
 import { eachDuplicate } from './duplicates.ts';
-import { callsOf, field, isWhole, keyOf, pairsOf, text, workloadsOf } from './readable.ts';
+import { endsOf } from './externals.ts';
+import { callsOf, field, isWhole, pairsOf, text, workloadsOf } from './readable.ts';
 
 /** Validates the endpoints of calls and latency pairs. */
 
 export function unknownWorkloads(snapshot: unknown, errors: ErrorList): void {
   const workloads = workloadsOf(snapshot);
   if (!isWhole(snapshot, 'workloads', workloads)) return;
-  const known = new Set(workloads.map(keyOf));
+  const known = endsOf(snapshot);
   for (const [c, call] of callsOf(snapshot).entries()) {
     for (const end of ends(call)) {
       const ref = text(call, end) ?? '';

@@ -2,8 +2,9 @@ import { refKey } from '../snapshot.ts';
 import { type ErrorList, show } from '../values/error-list.ts';
 import { WorkloadRef } from '../values/names.ts';
 import { eachDuplicate } from './duplicates.ts';
+import { endsOf } from './externals.ts';
 import { noWorkload } from './pairs.ts';
-import { isWhole, keyOf, pathsOf, stepsOf, workloadsOf } from './readable.ts';
+import { isWhole, pathsOf, stepsOf, workloadsOf } from './readable.ts';
 
 /** Validates the workloads of latency paths. */
 
@@ -11,7 +12,7 @@ export function unknownSteps(snapshot: unknown, errors: ErrorList): void {
   const paths = pathsOf(snapshot);
   const workloads = workloadsOf(snapshot);
   if (paths.length === 0 || !isWhole(snapshot, 'workloads', workloads)) return;
-  const known = new Set(workloads.map(keyOf));
+  const known = endsOf(snapshot);
   for (const [p, path] of paths.entries()) {
     for (const [i, ref] of stepsOf(path).entries()) {
       // The schema already reports a malformed reference.

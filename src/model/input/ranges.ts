@@ -1,7 +1,7 @@
 import { trafficScale } from '../bill/tariff.ts';
 import { formatMoney, maxBigint, money } from '../decimal.ts';
 import { communicationScale } from '../options/communication-scale.ts';
-import { inForce } from '../options/in-force.ts';
+import { inForceWithCalls } from '../options/in-force.ts';
 import { isCatalog, withOpenable } from '../options/openable.ts';
 import { withoutPlaceholders } from '../options/placeholders.ts';
 import { preferenceScale } from '../options/preference-scale.ts';
@@ -171,7 +171,7 @@ function furtherTermsRange(
   scaleWith: (...others: CostScale[]) => Scale,
   errors: ErrorList,
 ): void {
-  const inUse = inForce(snapshot, resolved);
+  const inUse = inForceWithCalls(snapshot, resolved);
   const terms: [Path, string, CostScale][] = [
     [['snapshot', 'commitments'], 'the commitments are', commitmentScale(commitmentsOf(inUse, inUse.nodes))],
     [['snapshot', 'trafficPrices'], 'the traffic charges are', trafficScale(inUse)],

@@ -6,6 +6,7 @@ import { AMOUNT_RULES } from './amount-rules.ts';
 import { fractionalAllocatable, fractionalRequests, mixedCurrencies } from './amounts.ts';
 import { duplicateLinks, linksToSelf, unknownLinkEnds } from './bandwidth.ts';
 import { commitmentRules, duplicateTrafficPrices } from './bill.ts';
+import { externalRules } from './externals.ts';
 import { droppedFacts } from './facts.ts';
 import {
   duplicateNodes,
@@ -44,6 +45,7 @@ const CHECKS: readonly ((snapshot: unknown, errors: ErrorList) => void)[] = [
   duplicateReplicas,
   partialNames,
   unknownNodes,
+  externalRules,
   unknownWorkloads,
   selfCalls,
   duplicateCalls,

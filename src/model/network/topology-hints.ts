@@ -1,3 +1,4 @@
+import { isStandIn } from '../snapshot/externals.ts';
 import { MOST_LOAD } from '../snapshot/routing.ts';
 import type { Node } from '../snapshot.ts';
 
@@ -40,6 +41,6 @@ export function hintedEndpoints(
 }
 
 /** Whether the node's CPU counts for its zone's share. */
-export function countsForHints({ ready, removableReason }: Node): boolean {
-  return ready !== false && removableReason !== 'control-plane';
+export function countsForHints({ name, ready, removableReason }: Node): boolean {
+  return ready !== false && removableReason !== 'control-plane' && !isStandIn({ name });
 }

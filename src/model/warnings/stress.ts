@@ -1,3 +1,4 @@
+import { withStandIns } from '../network/externals.ts';
 import { withoutPlaceholders } from '../options/placeholders.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Warning } from '../plan.ts';
@@ -14,7 +15,8 @@ export const BY_TRAFFIC: ReadonlySet<string> = new Set([
 ]);
 
 /** Calls with replicas on both sides. */
-function runningCalls({ calls = [], workloads }: Snapshot, countsPending = false): Call[] {
+function runningCalls(snapshot: Snapshot, countsPending = false): Call[] {
+  const { calls = [], workloads } = withStandIns(snapshot);
   const running = new Set(
     workloads.filter((one) => countReplicas(one) > 0 || (countsPending && one.pending)).map(workloadKey),
   );

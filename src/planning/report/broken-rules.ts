@@ -2,7 +2,7 @@
 import { applyPlan } from '../../model/apply-plan.ts';
 import { indexSnapshot } from '../../model/check/indexed-snapshot.ts';
 import { inheritedViolations } from '../../model/check/inherited.ts';
-import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { inForceWithCalls, targetNodes } from '../../model/options/in-force.ts';
 import { firstAndMore } from '../../model/plan/plan-causes.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
@@ -22,7 +22,7 @@ const FAULTS: Partial<Record<Rule, string>> = {
 export function stillBroken(snapshot: Snapshot, plan: Plan): Violation[] {
   const { inherited, slots, options } = plan;
   if (inherited.length === 0 || slots.length === 0) return inherited;
-  const end = applyPlan(inForce(snapshot, options, targetNodes(plan)), { slots });
+  const end = applyPlan(inForceWithCalls(snapshot, options, targetNodes(plan)), { slots });
   const keyOf = ({ rule, subject }: Violation): string => `${rule} ${subject}`;
   const left = new Set(inheritedViolations(indexSnapshot(end)).map(keyOf));
   return inherited.filter((each) => left.has(keyOf(each)));

@@ -7,7 +7,7 @@ import { replay } from '../../model/check/replay.ts';
 import { moneyRange } from '../../model/input/ranges.ts';
 import { hasDistantLocations } from '../../model/network/distant-locations.ts';
 import { keepsAllNodes } from '../../model/options/goals.ts';
-import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { inForceWithCalls, targetNodes } from '../../model/options/in-force.ts';
 import { derived } from '../../model/options/inherit.ts';
 import { milliseconds, NOTICEABLE_MICROSECONDS } from '../../model/plan/network.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -133,7 +133,7 @@ export async function gradualMove(
   const isCheaper =
     -signedMoney(figures.monthlyCost) > leastSaving(first) && missedBy(plan) <= missedBy(first.plan);
   if ((moreMet <= 0 && !isCheaper) || (!base && lacksMore(plan, first.plan))) return undefined;
-  const deployment = indexSnapshot(inForce(snapshot, plan.options, targetNodes(plan)), plan.options);
+  const deployment = indexSnapshot(inForceWithCalls(snapshot, plan.options, targetNodes(plan)), plan.options);
   const limitsExceeded = exceededDuringMoves({ deployment, replay: replay(deployment, plan) }).length;
   // Otherwise the search was only luckier.
   if (limitsExceeded === 0 && moreMet <= 0) return undefined;

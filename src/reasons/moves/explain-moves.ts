@@ -5,7 +5,7 @@
 
 import { indexSnapshot } from '../../model/check/indexed-snapshot.ts';
 import { replay } from '../../model/check/replay.ts';
-import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { inForceWithCalls, targetNodes } from '../../model/options/in-force.ts';
 import { nodesToRemove } from '../../model/plan/removable.ts';
 import type { Move, Plan } from '../../model/plan.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
@@ -50,7 +50,7 @@ export function nodeReasons(plan: Plan): FindReason {
 /** Cheap tests come before the checker, and what the plan aims at comes before its side effects. */
 function effectReasons(snapshot: Snapshot, plan: Plan): (move: Move) => MoveReason {
   const { options } = plan;
-  const indexed = indexSnapshot(inForce(snapshot, options, targetNodes(plan)), options);
+  const indexed = indexSnapshot(inForceWithCalls(snapshot, options, targetNodes(plan)), options);
   const replayed = replay(indexed, plan);
   const ofRoom = roomReasons(indexed, replayed, plan);
   const placement = new PlacementReasons(indexed, replayed);

@@ -2,6 +2,7 @@ import { LATENCY_MODES, type Options } from '../../../src/model/options.ts';
 import { type PlanRequest, readUnpriced } from '../../../src/model/read-request.ts';
 import type { Engine } from '../../../src/solver/highs.ts';
 import { locatedPool, withComplianceRules } from '../../generate/compliance.ts';
+import { withExternal } from '../../generate/externals.ts';
 import { routedPathSnapshot } from '../../generate/paths.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
 import { reachable } from './brute-force.ts';
@@ -14,18 +15,21 @@ import {
   objectives,
 } from './brute-force-compare.ts';
 
-/** Instances with routed paths, or with compliance rules beside new nodes, have these numbers. */
+/** Instances with routed paths, with externals, or with compliance rules beside new nodes, have these numbers. */
 export const FIRST_PLACES = 400_000;
 
 function requestOf(i: number): PlanRequest {
   const isRouted = i % 2 === 0;
   const base = isRouted ? routedPathSnapshot(i) : tinySnapshot(i);
-  const snapshot = isRouted ? base : withComplianceRules(base, i);
+  const ruled = isRouted ? base : withComplianceRules(base, i);
+  const hasExternal = i % 8 > 4;
+  const snapshot = hasExternal ? withExternal(i % 8 === 7 ? base : ruled, i) : ruled;
   const options: Options = {
     ...objectives(i)[(i >> 1) % 2],
     latencyIn: LATENCY_MODES[i % 3],
     keepSpread: i % 5 === 0,
     keepLoad: false,
+    ...(hasExternal && i % 3 === 0 && { communicationPrice: '0.5' }),
     ...(!isRouted && base.nodes.length < 4 && { openable: locatedPool(base, i) }),
     ...(i % 7 < 2 && base.nodes.length > 1 && { drain: { nodes: [base.nodes[0].name] }, repair: true }),
     ...(i % 7 > 4 && { repair: true }),

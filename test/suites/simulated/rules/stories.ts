@@ -75,6 +75,16 @@ export const RULES: readonly Story[] = [
     await scene.start('late', 'b', 5500, PINNED);
     assert.deepEqual([await scene.run(resume), scene.at('web')], [1, 'ab']);
   }),
+  story('a repair keeps the latency limit to an external', ZONED, { ...SHOP, web: ['aa'] }, async (scene) => {
+    const externals = [{ name: 'managed', locations: { [ZONES[0]]: 1 } }];
+    const calls = LIMITED.calls.map((call) => ({ ...call, to: 'managed' }));
+    await scene.plan('--replicas-per-slot 1 --network', { ...LIMITED, externals, calls });
+    await scene.apply('--slots', '1');
+    await scene.start('late', 'b', 5500, PINNED);
+    assert.deepEqual([await scene.run(resume), scene.at('web')], [1, 'ab']);
+    scene.assertSaid(/default\/managed exceeds its latency limit/);
+    assert.equal(scene.site.count(/runs no pod of/), 0);
+  }),
   story(
     'a limit that is missed already stops no run',
     ZONED,
