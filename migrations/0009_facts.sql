@@ -1,7 +1,9 @@
 ALTER TABLE `deployment_plans` ADD `approved_by` text;--> statement-breakpoint
 ALTER TABLE `deployment_plans` ADD `approval_reason` text;--> statement-breakpoint
-ALTER TABLE `deployments` ADD `first_cluster_id` text;--> statement-breakpoint
+ALTER TABLE `deployment_plans` ADD `approved_saving` text;--> statement-breakpoint
+ALTER TABLE `deployment_plans` ADD `has_begun` integer;--> statement-breakpoint
 ALTER TABLE `deployments` ADD `accepts_any_cluster` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
+ALTER TABLE `deployments` ADD `has_refused_cluster` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
 ALTER TABLE `subscriptions` ADD `chat_origin` text;--> statement-breakpoint
 -- Servers of 0.16 created this table outside the migrations.
 CREATE TABLE IF NOT EXISTS restow_defaults (retention text NOT NULL);--> statement-breakpoint
@@ -23,12 +25,15 @@ WHERE state = 'claimed' AND approved_by IS NULL AND (
     AND entry.action = 'approvePlan' AND entry.subject = deployment_plans.id);--> statement-breakpoint
 -- 0.16 kept a deployment's binding among its texts, where a text this short is not compressed.
 UPDATE deployments SET
-  first_cluster_id = (
-    SELECT chunk.json FROM deployment_texts AS chunk
-    WHERE chunk.tenant = deployments.tenant AND chunk.deployment = deployments.id AND chunk.key = 'first-cluster'),
   accepts_any_cluster = (
     SELECT count(*) FROM deployment_texts AS chunk
     WHERE chunk.tenant = deployments.tenant AND chunk.deployment = deployments.id AND chunk.key = 'any-cluster');--> statement-breakpoint
+UPDATE deployments SET cluster_id = coalesce(
+    (SELECT latest.cluster_id FROM deployment_snapshots AS latest
+      WHERE latest.tenant = deployments.tenant AND latest.id = deployments.snapshot),
+    (SELECT chunk.json FROM deployment_texts AS chunk
+      WHERE chunk.tenant = deployments.tenant AND chunk.deployment = deployments.id AND chunk.key = 'first-cluster'))
+WHERE cluster_id IS NULL AND accepts_any_cluster = 0;--> statement-breakpoint
 DELETE FROM deployment_texts WHERE (tenant, deployment, key) IN (
   SELECT tenant, id, 'first-cluster' FROM deployments UNION ALL SELECT tenant, id, 'any-cluster' FROM deployments);--> statement-breakpoint
 -- 0.16 kept a chat's origin as the last word among the event types.

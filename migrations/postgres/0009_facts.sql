@@ -1,7 +1,9 @@
 ALTER TABLE deployment_plans ADD approved_by text COLLATE "C";
 ALTER TABLE deployment_plans ADD approval_reason text COLLATE "C";
-ALTER TABLE deployments ADD first_cluster_id text COLLATE "C";
+ALTER TABLE deployment_plans ADD approved_saving text COLLATE "C";
+ALTER TABLE deployment_plans ADD has_begun bigint;
 ALTER TABLE deployments ADD accepts_any_cluster bigint NOT NULL DEFAULT 0;
+ALTER TABLE deployments ADD has_refused_cluster bigint NOT NULL DEFAULT 0;
 ALTER TABLE subscriptions ADD chat_origin text COLLATE "C";
 
 -- Up to 0.16, an approved plan's reason told its approver, and a claim copied both to the end of the summary.
@@ -24,12 +26,15 @@ WHERE state = 'claimed' AND approved_by IS NULL AND (
     AND entry.action = 'approvePlan' AND entry.subject = deployment_plans.id);
 -- 0.16 kept a deployment's binding among its texts, where a text this short is not compressed.
 UPDATE deployments SET
-  first_cluster_id = (
-    SELECT chunk.json FROM deployment_texts AS chunk
-    WHERE chunk.tenant = deployments.tenant AND chunk.deployment = deployments.id AND chunk.key = 'first-cluster'),
   accepts_any_cluster = (
     SELECT count(*) FROM deployment_texts AS chunk
     WHERE chunk.tenant = deployments.tenant AND chunk.deployment = deployments.id AND chunk.key = 'any-cluster');
+UPDATE deployments SET cluster_id = coalesce(
+    (SELECT latest.cluster_id FROM deployment_snapshots AS latest
+      WHERE latest.tenant = deployments.tenant AND latest.id = deployments.snapshot),
+    (SELECT chunk.json FROM deployment_texts AS chunk
+      WHERE chunk.tenant = deployments.tenant AND chunk.deployment = deployments.id AND chunk.key = 'first-cluster'))
+WHERE cluster_id IS NULL AND accepts_any_cluster = 0;
 DELETE FROM deployment_texts WHERE (tenant, deployment, key) IN (
   SELECT tenant, id, 'first-cluster' FROM deployments UNION ALL SELECT tenant, id, 'any-cluster' FROM deployments);
 -- 0.16 kept a chat's origin as the last word among the event types.

@@ -1,16 +1,20 @@
 /** Decides what the claim of an approved plan covers, for every executor alike. */
+
+import { formatMoney } from '../model/decimal.ts';
 import type { Options } from '../model/options.ts';
 import { limitsAmong } from '../model/request/agent-limits.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { stillHolds } from '../rules/later-check.ts';
 import { scopeOf } from '../rules/run-scope.ts';
 import { movesOf } from '../rules/slot-check.ts';
+import { mayHaveRun } from '../store/deployment-plans.ts';
 import { complianceOf } from '../store/deployment-targets.ts';
-import { deploymentText, latestSnapshot } from '../store/deployments.ts';
+import { deploymentText, latestSnapshot, snapshotById } from '../store/deployments.ts';
 import { optionDatesOf } from '../store/option-dates.ts';
 import type { TenantStore } from '../store/tenant-store.ts';
 import { coverageOf } from './coverage.ts';
 import { protectedChanges } from './protected.ts';
+import { repricedSaving, savesOnly, whyFallen } from './saving.ts';
 import {
   agentRepairs,
   type Judged,
@@ -39,6 +43,8 @@ export async function judgeClaim(
     ? { holds: false, objection: withdrawn }
     : await judgeStored(store, found, repairs);
   if (verdict.objection) return verdict;
+  const fallen = await whyFallenSinceApproval(store, found);
+  if (fallen) return { ...verdict, objection: fallen };
   const latest = await latestSnapshot(store, found);
   const terms = await termsOf(store, found, latest);
   if (!terms) return NO_MOVES;
@@ -75,6 +81,35 @@ export async function termsOf(
     compliance: await complianceOf(store, found.deployment.id),
     minimumSaving: minimumSavingOf(found),
   };
+}
+
+/** The saving that an approval of this plan stores. */
+export async function savingToApprove(store: TenantStore, found: Judged): Promise<string | null> {
+  const priced = await pricedNow(store, found);
+  return priced ? formatMoney(priced.saving) : null;
+}
+
+/** A run that has begun is not judged again, because its own work changes the cluster. */
+async function whyFallenSinceApproval(store: TenantStore, found: Judged): Promise<string | undefined> {
+  const { approvedSaving, snapshot } = found.plan;
+  if (approvedSaving === null || mayHaveRun(found.plan) || snapshot === found.snapshot.id) return undefined;
+  const priced = await pricedNow(store, found);
+  return priced && whyFallen(approvedSaving, priced.saving, priced.currency);
+}
+
+/** @returns undefined unless a saving is the plan's purpose */
+async function pricedNow(
+  store: TenantStore,
+  found: Judged,
+): Promise<{ saving: bigint; currency: string } | undefined> {
+  const { deployment } = found;
+  const plan = await planOf(store, found, found.plan.id);
+  const snapshot = await snapshotById(store, deployment.id, found.plan.snapshot);
+  if (!plan || !snapshot || !savesOnly(plan)) return undefined;
+  // Only one snapshot's workloads are in memory at a time.
+  const latest = await latestSnapshot(store, found).then(({ workloads: _, ...rest }) => rest);
+  const planned = await latestSnapshot(store, { deployment, snapshot });
+  return { saving: repricedSaving(plan, planned, latest), currency: plan.cost.currency };
 }
 
 /** The deployment's limits that were set after the plan was made. Its request may have overridden earlier ones on purpose. */

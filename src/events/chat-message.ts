@@ -22,6 +22,7 @@ const TITLES: Readonly<Record<EventType, string>> = {
   'job.failed': 'A job has ended without a plan',
   'snapshot.stale': 'No snapshot has come for a day',
   'cluster.changed': 'Another cluster has uploaded',
+  'cluster.refused': 'An upload from another cluster was refused',
   'subscription.test': 'This is a test message from Restow',
 };
 

@@ -48,6 +48,7 @@ export const Deployment = z
     createdAt: Moment,
     snapshot: DeploymentSnapshot,
     boundClusterId: z.string().optional().describe('The only cluster whose snapshots are accepted.'),
+    hasRefusedCluster: z.boolean().optional().describe('True if that binding has refused an upload.'),
     overview: DeploymentOverview.optional(),
   })
   .meta({ id: 'Deployment', description: 'A deployment with its latest snapshot.' });
@@ -108,6 +109,7 @@ export function deploymentShown({ deployment, snapshot }: KnownDeployment): z.in
     createdAt: moment(createdAt),
     snapshot: snapshotShown(snapshot),
     ...(clusterId && { boundClusterId: clusterId }),
+    ...(deployment.hasRefusedCluster === 1 && { hasRefusedCluster: true }),
   };
 }
 

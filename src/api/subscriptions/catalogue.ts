@@ -72,6 +72,12 @@ export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodTy
     data: SnapshotEventData,
     example: { deployment: EXAMPLE_DEPLOYMENT.name, snapshot: EXAMPLE_SNAPSHOT.id },
   },
+  'cluster.refused': {
+    summary:
+      "A deployment's binding refused an upload for the first time. The snapshot is the last one that it accepted",
+    data: SnapshotEventData,
+    example: { deployment: EXAMPLE_DEPLOYMENT.name, snapshot: EXAMPLE_SNAPSHOT.id },
+  },
   'subscription.test': {
     summary: 'A test event was requested',
     data: TestEventData,

@@ -40,7 +40,7 @@ export const SubscriptionRequest = z
       .meta({ minItems: 1, maxItems: EVENT_TYPES.length })
       .optional()
       .describe(
-        'Default: all current event types. For a chat: `plan.ready`, `plan.rejected`, `plan.applied` and `plan.failed`.',
+        'Default: all current event types. For a chat: `plan.ready`, `plan.rejected`, `plan.applied`, `plan.failed` and `cluster.refused`.',
       ),
     format: Format.optional(),
   })

@@ -168,8 +168,8 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
   );
 }
 
-/** A chat is read by people, so by default it hears only of new plans and of their ends. */
-const CHAT_TYPES = ['plan.ready', 'plan.rejected', 'plan.applied', 'plan.failed'] as const;
+/** A chat is read by people, so by default it hears only of new plans, their ends, and a refused cluster. */
+const CHAT_TYPES = ['plan.ready', 'plan.rejected', 'plan.applied', 'plan.failed', 'cluster.refused'] as const;
 
 const readFields = fieldsOf(SubscriptionRequest);
 

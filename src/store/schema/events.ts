@@ -25,6 +25,7 @@ export const events = sqliteTable(
         'snapshot.stale',
         'subscription.test',
         'cluster.changed',
+        'cluster.refused',
       ],
     }).notNull(),
     /** The payload, as JSON. */

@@ -64,13 +64,19 @@ function sample(): { items: object[] } {
   const some = ['billing', 'kube-system', 'batch'];
   const nodes = new Set(['general-a-1', 'memory-a-1']);
   return {
-    items: items.filter(({ kind, metadata, spec }) => {
-      if (kind === 'Node' || kind === 'CSINode') return nodes.has(metadata.name);
-      if (spec?.nodeName !== undefined && !nodes.has(spec?.nodeName)) return false;
-      // A volume whose claim is in another namespace would show that the dump is partial.
-      if (spec?.claimRef) return some.includes(spec.claimRef.namespace);
-      return metadata.namespace === undefined || some.includes(metadata.namespace);
-    }),
+    items: items
+      .filter(({ kind, metadata, spec }) => {
+        if (kind === 'Node' || kind === 'CSINode') return nodes.has(metadata.name);
+        if (spec?.nodeName !== undefined && !nodes.has(spec?.nodeName)) return false;
+        // A volume whose claim is in another namespace would show that the dump is partial.
+        if (spec?.claimRef) return some.includes(spec.claimRef.namespace);
+        return metadata.namespace === undefined || some.includes(metadata.namespace);
+      })
+      // Owners that are newer than every pod may report pods that the dump lacks.
+      .map((item) => ({
+        ...item,
+        metadata: { ...item.metadata, resourceVersion: item.kind === 'Pod' ? '1' : '2' },
+      })),
   };
 }
 

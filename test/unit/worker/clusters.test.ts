@@ -20,14 +20,20 @@ function start() {
   return { ask, clock };
 }
 
-test('the first cluster binds a deployment, also across an upload without an ID', async () => {
+test('the first cluster binds a deployment, and its first refusal is an event', async () => {
   const { ask } = start();
   const statuses = [];
   for (const each of [east, west, hand, west, east, west])
     statuses.push((await ask('PUT', '/shop/snapshot', each)).status);
-  expect(statuses).toEqual([201, 409, 200, 409, 200, 409]);
+  expect(statuses).toEqual([201, 409, 409, 409, 200, 409]);
+  expect(await ask('GET', '/shop')).toMatchObject({ boundClusterId: 'east', hasRefusedCluster: true });
+  const refusals = env.DB.prepare("SELECT count(*) AS n FROM events WHERE type = 'cluster.refused'");
+  expect(await refusals.first('n')).toBe(1);
   await ask('PUT', '/shop/binding', { clusterId: 'west' });
   expect((await ask('PUT', '/shop/snapshot', west)).status).toBe(200);
+  expect(await ask('GET', '/shop')).not.toHaveProperty('hasRefusedCluster');
+  await ask('PUT', '/shop/snapshot', east);
+  expect(await refusals.first('n')).toBe(2);
 });
 
 test('a bill at estimated prices is not compared with one at own prices', async () => {
@@ -82,6 +88,7 @@ test('the first ID of a deployment is no change', async () => {
   await ask('POST', `${plan}/approve`, {});
   expect((await ask('PUT', '/shop/snapshot', east)).warnings).toBeUndefined();
   expect((await ask('GET', plan)).state).toBe('approved');
+  expect((await ask('PUT', '/shop/snapshot', hand)).status).toBe(409);
 });
 
 test('a bound deployment refuses other and unknown clusters, until the binding is removed', async () => {

@@ -258,6 +258,9 @@ test('the deployment may change while a plan is applied; an expired claim needs 
   clock.ahead = 61_000;
   expect(await stateOf()).toBe('lapsed');
   expect((await ask('POST', `/plans/${id}/claims`, { seconds: 60 }, other)).status).toBe(409);
+  // Pods may have moved between the upload and the claim's end.
+  expect((await ask('POST', `/plans/${id}/approve`, {})).status).toBe(409);
+  await ask('PUT', '/snapshot', grown);
   expect((await ask('POST', `/plans/${id}/approve`, {})).status).toBe(200);
   expect((await ask('POST', `/plans/${id}/claims`, { seconds: 60 }, other)).status).toBe(201);
 });

@@ -62,7 +62,8 @@ async function propose({
 test.each([
   ['an unrelated change', cluster({ c: { labels: { team: 'a' } } }), '9', undefined],
   ['a higher saving', cluster({ a: { pricePerHour: 6 } }), '10', undefined],
-  ['a loss below a cent a month', cluster({ a: { pricePerHour: 4.999999 } }), '8.999999', undefined],
+  ['a loss of 5 %', cluster({ a: { pricePerHour: 4.55 } }), '8.55', undefined],
+  ['a loss above 5 %', cluster({ a: { pricePerHour: 4.54 } }), '8.54', 'fallen'],
   ['a lower saving', cluster({ a: { pricePerHour: 1 } }), '5', 'fallen from 6,570.00 to 3,650.00 USD'],
   ['another currency', { ...cluster(), currency: 'EUR' }, '9', 'changed to EUR'],
   ['outdated moves', cluster(FULL), '9', 'no longer valid'],
@@ -479,4 +480,64 @@ test('a limit that a repair can keep, or that the request overrode, refuses no c
   expect((await ask('GET', `${path}/terms`)).changedOptions).toEqual({});
   await ask('PUT', '/options', { maxMoves: 1, headroom: { cpu: '50%' } });
   expect((await ask('POST', `${path}/claims`, { seconds: 60, repairs: true })).state).toBe('claimed');
+});
+
+const COMMITTED = { ...cluster(), commitments: [{ spendPerHour: 3, discountPercent: 50 }] };
+
+test.each([
+  ['prices that are 5 % lower', {}, cluster({ a: { pricePerHour: 4.55 } }), undefined],
+  ['lower prices', {}, cluster({ a: { pricePerHour: 0.1 } }), 'fallen from 6,570.00 to 2,993.00 USD'],
+  ['a new commitment', {}, COMMITTED, 'fallen from 6,570.00'],
+  ['a planned node that is gone', {}, cluster({ a: 'gone' }), undefined],
+  [
+    "lower prices, under the policy's approval",
+    { policy: { automatic: true } },
+    cluster({ a: { pricePerHour: 1 } }),
+    'fallen',
+  ],
+  [
+    'lower prices, for a drain',
+    { options: { drain: { nodes: ['a'] } } },
+    cluster({ a: { pricePerHour: 1 } }),
+    undefined,
+  ],
+])('a first claim after %s', async (_, proposal, next, refusal) => {
+  const plan = await propose(proposal);
+  await ask('POST', `${plan}/approve`, {});
+  await ask('PUT', '/snapshot', next);
+  expect(await ask('POST', `${plan}/claims`, { seconds: 60, repairs: true })).toMatchObject(
+    refusal ? { detail: expect.stringContaining(refusal) } : { state: 'claimed' },
+  );
+});
+
+test('a claim is judged by the prices of its approval, and not at all for an approval of 0.16', async () => {
+  const lower = cluster({ a: { pricePerHour: 1 } });
+  const plan = await propose({ meanwhile: lower });
+  await ask('POST', `${plan}/approve`, {});
+  expect(await ask('GET', `${plan}/review`)).not.toHaveProperty('objection');
+  await ask('PUT', '/snapshot', cluster({ a: { pricePerHour: 0.1 } }));
+  expect((await ask('GET', `${plan}/review`)).objection).toContain('from 3,650.00');
+  await env.DB.prepare('UPDATE deployment_plans SET approved_saving = NULL').run();
+  expect((await ask('POST', `${plan}/claims`, { seconds: 60, repairs: true })).state).toBe('claimed');
+});
+
+test.each([
+  [false, 'approved', 200],
+  [true, 'lapsed', 409],
+  [undefined, 'approved', 409],
+])('after an expired claim with hasBegun %j, the plan is %s', async (hasBegun, state, status) => {
+  const plan = await propose();
+  await ask('POST', `${plan}/approve`, {});
+  await ask('POST', `${plan}/claims`, { seconds: 60, hasBegun });
+  daysAhead = 1;
+  expect((await ask('GET', `/plans?state=${state}`)).items).toMatchObject([{ state }]);
+  await ask('PUT', '/approval-policy', { automatic: true });
+  const next = `/plans/${(await ask('POST', '/plans', { options: { maxMoves: 5 } })).id}`;
+  await endJobs(env.DB, now);
+  expect((await ask('GET', next)).state).toBe(status === 200 ? 'approved' : 'proposed');
+  if (status === 409)
+    expect((await ask('POST', `${next}/approve`, {})).detail).toContain('Upload a new snapshot');
+  await ask('PUT', '/snapshot', cluster({ c: { labels: { team: 'a' } } }));
+  expect((await ask('GET', plan)).state).toBe(hasBegun === false ? 'approved' : 'lapsed');
+  if (status === 409) expect((await ask('POST', `${next}/approve`, {})).state).toBe('approved');
 });

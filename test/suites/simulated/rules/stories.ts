@@ -41,9 +41,7 @@ async function offerToAgent(scene: Scene, plan: object, compliance: object[] = [
   // A real service cannot run on the simulated clock.
   const service = {
     approved: async () => ({ id: 'approved' }),
-    targets: async () => ({ compliance }),
-    claim: async () => 1,
-    plan: async () => plan,
+    claim: async () => ({ number: 1, terms: { plan, compliance } }),
     end: async () => undefined,
   } as unknown as Service;
   const config = agentConfig(

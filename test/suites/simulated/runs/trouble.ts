@@ -92,9 +92,7 @@ async function applyApproved(scene: Scene, policy: object, renew = async () => {
   );
   const service = {
     approved: async () => ({ id: 'one' }),
-    targets: async () => ({}),
-    claim: async () => 1,
-    plan: async () => plan,
+    claim: async () => ({ number: 1, terms: { plan, compliance: [] } }),
     end: async () => {},
     renew,
   };

@@ -40,7 +40,7 @@ test('the conversion itself warns of an owner with more ready replicas than pods
       ]),
     ).warnings.filter(({ code }) => code === 'partial-dump');
   expect(partial(1)).toEqual([]);
-  expect(partial(2)).toMatchObject([{ subject: expect.stringMatching(/missing in ReplicaSet \w+\/web/) }]);
+  expect(partial(2)).toMatchObject([{ subject: expect.stringMatching(/missing: ReplicaSet \w+\/web/) }]);
 });
 
 test('says what is wrong with the prices', async () => {
