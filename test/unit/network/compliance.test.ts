@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { plan } from '../../../client/library.ts';
 import { canonicalSnapshot } from '../../../src/model/canonical.ts';
 import { allowsMoves, withCompliance } from '../../../src/model/compliance.ts';
@@ -8,6 +9,7 @@ import { obstaclesOf } from '../../../src/planning/drain/obstacles.ts';
 import { stillHolds } from '../../../src/rules/later-check.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { PERSONAL, personalData } from '../../generate/personal-data.ts';
+import { harness } from '../client/cli/harness.ts';
 import { planOf } from '../solver/planned.ts';
 
 test('a filtered workload never moves, and one with locations moves only there', async () => {
@@ -59,6 +61,18 @@ test('a region covers its zones', async () => {
   const made = await plan(personalData([{ ...PERSONAL, locations: ['eu-central-1'] }]));
   expect([made.bill.whole.saved, made.status]).toEqual(['0.76', 'optimal']);
   expect(made.placement.flatMap(({ nodes }) => Object.keys(nodes))).not.toContain('us-1');
+});
+
+const { file, folder, plan: commandPlan } = harness();
+
+test('a region covers its zones under pseudonyms too', async () => {
+  vi.stubEnv('RESTOW_NAMES', join(folder, 'names.json'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const compliance = [{ ...PERSONAL, locations: ['eu-central-1'] }];
+  expect(await commandPlan(file(personalData(compliance)), '--anonymize')).toMatchObject({
+    bill: { whole: { saved: '0.76' } },
+    rules: { compliance },
+  });
 });
 
 test.each([
