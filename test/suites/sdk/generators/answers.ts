@@ -132,6 +132,7 @@ async function runDeployment(ask: Ask) {
     .replace('"cpu":"4"', '"cpu":"2"');
   await ask('putSnapshot', { at, body: JSON.parse(changed) });
   await askEach(ask, 'reviewPlan endClaim', claim);
+  await ask('reportCluster', { at, body: JSON.parse(changed) });
   await ask('claimPlan', { ...claim, isRefused: true });
   await ask('putOptions', {
     at,

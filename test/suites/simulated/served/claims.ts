@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { commit } from '../../../../client/commands/commit.ts';
 import { resume } from '../../../../client/commands/resume.ts';
 import { rollback } from '../../../../client/commands/rollback.ts';
+import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { Cloud, REMOVE } from '../acts/cloud.ts';
 import { ask } from '../approvals/person.ts';
 import type { Story } from '../marks/site.ts';
-import { type Operator, SERVED, servedStory } from './operator.ts';
+import { APPS, NODES, type Operator, SERVED, servedStory } from './operator.ts';
 
 /** Pauses after the first slot, lets the claim expire, and uploads. */
 async function pauseForLong(operator: Operator): Promise<void> {
@@ -16,6 +17,30 @@ async function pauseForLong(operator: Operator): Promise<void> {
 }
 
 export const SERVED_CLAIMS: readonly Story[] = [
+  servedStory(
+    "a person's pins and prices outlast the command's uploads",
+    {
+      nodes: { ...NODES, f: [2], g: [2] },
+      apps: { ...APPS, vault: ['f'], mail: ['g'] },
+      edit({ nodes, workloads }) {
+        Object.assign(workloads.find(({ name }) => name === 'vault') ?? {}, { movable: false });
+        Object.assign(nodes.find(({ name }) => name === 'g') ?? {}, {
+          removable: false,
+          pricePerHour: 7,
+          priceSource: undefined,
+        });
+      },
+    },
+    async (operator) => {
+      assert.equal(await operator.applyApproved(), 0);
+      const { slots } = await operator.approve();
+      assert.deepEqual(slots, []);
+      await operator.applyApproved();
+      const { nodes } = await ask<Snapshot>('GET', '/snapshot');
+      assert.partialDeepStrictEqual(nodes, [{ name: 'g', removable: false, pricePerHour: '7' }]);
+      assert.deepEqual([(await operator.propose()).slots, operator.at('vault')], [[], 'f']);
+    },
+  ),
   servedStory('the command reports its end after a short outage of the server', {}, async (operator) => {
     let since: number | undefined;
     operator.fails = (url) => {
