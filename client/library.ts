@@ -70,8 +70,11 @@ export class InvalidInputError extends Error {
 export async function plan(input: Input, options?: Options): Promise<Plan> {
   const stated = requestOf(input, options);
   const cluster = needsOffers(stated.snapshot) && valid(readUnpriced(stated));
-  const asked = cluster ? attempt(() => toRequest({ cluster }, { options: stated.options })) : stated;
-  const request = valid(readPlanRequest(asked));
+  return planPrepared(cluster ? attempt(() => toRequest({ cluster }, { options: stated.options })) : stated);
+}
+
+function planPrepared(prepared: unknown): Promise<Plan> {
+  const request = valid(readPlanRequest(prepared));
   return planValid(valid(mistakesIn(request) ?? request));
 }
 
@@ -92,7 +95,7 @@ export async function report(
   const permissions = { catalog: Boolean(catalog), spot, arm, restarts, allowRecreate, rightSize };
   const asked = { ...conversion, ...permissions, options: stated?.options ?? fullOptions(options) };
   const request = attempt(() => toRequest({ ...files, cluster }, asked));
-  return createReport(request, (each) => plan(each));
+  return createReport(request, async (each) => planPrepared(copyOf(each)));
 }
 
 /** Checks a plan's moves and figures, by default under the options that it states. @throws InvalidInputError */

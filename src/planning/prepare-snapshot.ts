@@ -35,9 +35,14 @@ export function needsOffers(snapshot: unknown): boolean {
 /**
  * What the sources do not price keeps its price.
  * @param request is valid, and the result must be validated again
+ * @param hasPools whether its options will get pools of new nodes later
  * @throws ReadError if the prices or the catalog do not fit the snapshot
  */
-export function prepareSnapshot({ snapshot: given, options }: PlanRequest, settings: Settings): PlanRequest {
+export function prepareSnapshot(
+  { snapshot: given, options }: PlanRequest,
+  settings: Settings,
+  hasPools = false,
+): PlanRequest {
   const hardware = hardwareOfSnapshot(given);
   const snapshot = withNodePrices(given, hardware, settings);
   refuseMisfit(given, { snapshot, options }, hardware, settings);
@@ -45,7 +50,7 @@ export function prepareSnapshot({ snapshot: given, options }: PlanRequest, setti
   const { openable } = options;
   // Pools that a person lists take the place of derived ones.
   const alternatives =
-    openable?.length && !given.alternatives && !settings.catalog
+    (hasPools || openable?.length) && !given.alternatives && !settings.catalog
       ? undefined
       : alternativesAt(snapshot, hardware, settings, given);
   return {

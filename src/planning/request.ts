@@ -40,6 +40,8 @@ export interface RequestSettings
   options?: Options | undefined;
   /** Whether these are all of a plan's permissions. A snapshot that is saved may get more later. */
   isFinal?: boolean | undefined;
+  /** Whether pools of new nodes will be added to the options later, as by a flag. */
+  hasPools?: boolean | undefined;
 }
 
 /** Objects that were read from files. */
@@ -172,10 +174,10 @@ function lackOf({ list, missingPods }: Dump): string | undefined {
 function fromSnapshot(
   stated: PlanRequest,
   { prices, catalog }: Sources,
-  settings: Settings,
+  { hasPools, ...settings }: Settings & Pick<RequestSettings, 'hasPools'>,
 ): (ClusterSnapshot & PlanRequest) | InputErrors {
   const isChanged = Boolean(prices ?? catalog ?? settings.offer) || needsOffers(stated.snapshot);
-  const request = isChanged ? prepareSnapshot(stated, settings) : stated;
+  const request = isChanged ? prepareSnapshot(stated, settings, hasPools) : stated;
   const checked = isChanged && readUnpriced({ snapshot: request.snapshot });
   return checked && 'errors' in checked ? checked : { ...request, warnings: [], immovable: [], pending: [] };
 }

@@ -62,7 +62,8 @@ test('the command, the library and their checks use the same list prices', async
 });
 
 test('a plan that was made without list prices is checked without them', async () => {
-  const unpriced = await library.report(three, { steps: ['none'] }, { estimatePrices: false });
+  const openable = [{ name: 'own', count: 1, pricePerHour: '1', allocatable: { cpu: '1' } }];
+  const unpriced = await library.report(three, { steps: ['none'], openable }, { estimatePrices: false });
   expect(unpriced.plan.assumptions).toBeUndefined();
   expect(library.check(three, unpriced.plan).valid).toBe(true);
 });
@@ -87,6 +88,8 @@ test('stated pools take the place of derived ones', async () => {
   const openable = [{ name: 'own', count: 2, pricePerHour: '0.3', allocatable: { cpu: '4', memory: '8Gi' } }];
   const made = await plan(file({ snapshot: three, options: { openable } }), '--catalog', ...WORK);
   expect(made.options.openable?.map(({ name }) => name)).toEqual(['own']);
+  const flagged = await plan(file(three), '--openable', JSON.stringify(openable), '--catalog', ...WORK);
+  expect(flagged.options.openable).toEqual(made.options.openable);
   expect(made.warnings.filter(({ cause }) => cause === 'idle-option')).toEqual([]);
 });
 
