@@ -48,3 +48,33 @@ export function placedSnapshot(seed: number): Snapshot {
   }));
   return withPlaces({ nodes, workloads }, seed);
 }
+
+/** Two workloads of two replicas that call each other, on four nodes in two clouds, with traffic prices. */
+export function talkingAcrossClouds(seed: number): { snapshot: Snapshot; options: Options } {
+  const draw = random(seed + 80_021);
+  const nodes = ['one', 'one', 'two', 'two'].map((cloud, n) => ({
+    name: `n${n}`,
+    location: `z${n}`,
+    cloud,
+    pricePerHour: draw.int(1, 8),
+    allocatable: { cpu: draw.int(4, 6) },
+  }));
+  const workloads = ['a', 'b'].map((name) => {
+    const first = draw.int(0, 3);
+    const replicas = [first, (first + draw.int(1, 3)) % 4].map((n) => ({ node: `n${n}` }));
+    return { name, requests: { cpu: draw.int(1, 2) }, replicas };
+  });
+  const trafficPrices = nodes.flatMap((from) =>
+    nodes.flatMap((to) =>
+      from === to
+        ? []
+        : {
+            from: from.location,
+            to: to.location,
+            pricePerGB: draw.int(0, from.cloud === to.cloud ? 2 : 12) / 100,
+          },
+    ),
+  );
+  const calls = [{ from: 'a', to: 'b', stress: `${draw.int(1, 20)}M` }];
+  return { snapshot: { nodes, workloads, calls, trafficPrices }, options: { spreadLevel: 'cloud' } };
+}

@@ -1,4 +1,5 @@
 /** Holds the phase `placement` against checked plans. In the pipeline, a prover would settle tiny requests first. */
+
 import { prepareCheck } from '../../../src/model/check/index.ts';
 import { money } from '../../../src/model/decimal.ts';
 import { withOpenable } from '../../../src/model/options/openable.ts';
@@ -17,12 +18,15 @@ import { EMPTY_SCHEDULE } from '../../../src/solver/schedule.ts';
 import { checked, draft, prepare } from '../../../src/solver/solve.ts';
 import type { Request } from '../../generate/all-features.ts';
 import { locatedRequest } from '../../generate/located.ts';
+import { talkingAcrossClouds } from '../../generate/places.ts';
 import { reachable } from './brute-force.ts';
 import { type Comparison, NOTHING_COMPARED } from './brute-force-compare.ts';
 import { faultsOf } from './cold-start.ts';
 
 /** Instances for the phase `placement` have these numbers. */
 export const FIRST_PLACEMENT = 200_000;
+/** From this number on, workloads must keep two clouds, and their traffic has a price. */
+export const FIRST_ACROSS_CLOUDS = 250_000;
 /** Brute force takes seconds on more, and `bench -- agree` covers larger requests. */
 const MOST_PLACEMENTS = 300;
 
@@ -36,7 +40,7 @@ const placementAlone = pipelineOf(
 type Slots = PlanClaim['slots'];
 
 export async function comparePlacement(i: number, engine: Engine): Promise<Comparison> {
-  const request = locatedRequest(i, 'tiny');
+  const request = i >= FIRST_ACROSS_CLOUDS ? talkingAcrossClouds(i) : locatedRequest(i, 'tiny');
   const { nodes, workloads } = withOpenable(request.snapshot, request.options.openable);
   if (nodes.length ** workloads.flatMap((one) => replicasOf(one)).length > MOST_PLACEMENTS)
     return NOTHING_COMPARED;

@@ -3,6 +3,7 @@ import { leastRequest, type Problem } from '../../../model/problem.ts';
 import { memoized } from '../../../model/values/memoized.ts';
 import { Program } from '../../ilp/program.ts';
 import { Sum } from '../../ilp/sum.ts';
+import { locationLimits } from '../../location-limits.ts';
 import type { Mip } from '../../mip.ts';
 import { type CallLink, callLinksOf } from './call-links.ts';
 import type { Fleet } from './fleet.ts';
@@ -40,6 +41,8 @@ export class TrafficProgram {
   readonly #overloads: readonly Sum[][];
   /** The replicas that end in each region, [workload][region]. */
   readonly #counts: readonly Sum[][];
+  /** The most replicas of a workload that end in some regions together, under a spread over regions or clouds. */
+  readonly #limitsOf: (workload: number) => { regions: number[]; most: number }[];
 
   /**
    * @param model must list all of its nodes
@@ -72,6 +75,21 @@ export class TrafficProgram {
     const admitting = memoized((arrivalClass: number) => this.#admitting(problem, arrivalClass));
     this.#counts = Array.from(problem.replicas, (_, w) => this.#addWorkload(w, admitting, unmoved));
     for (const sum of [unmoved, ...this.#overloads.flat()]) program.atMost(sum, 0);
+    const limits = locationLimits(problem);
+    this.#limitsOf = memoized((w: number) =>
+      limits(w)
+        .filter(({ locations }) => locations.size > 1)
+        .map(({ locations, most }) => ({
+          regions: this.#regions.filter((r) => regionOf.every((own, g) => own !== r || locations.has(g))),
+          most,
+        })),
+    );
+    for (const [w, counts] of this.#counts.entries())
+      for (const { regions, most } of this.#limitsOf(w))
+        program.atMost(
+          regions.reduce((sum, r) => sum.addSum(counts[r], 1), new Sum()),
+          most,
+        );
     for (const link of callLinksOf(problem, communication, regionOf)) this.#addCall(link, cost);
 
     const mip = program.minimise(cost);
@@ -177,6 +195,7 @@ export class TrafficProgram {
     const sent = this.#counts[from].map((count) => new Sum().addSum(count, -replicas[to]));
     const received = this.#counts[to].map((count) => new Sum().addSum(count, -replicas[from]));
     const together = new Sum();
+    const between = this.#regions.map(() => this.#regions.map(() => new Sum()));
     for (const r of this.#regions)
       for (const s of this.#regions) {
         const most = program.most(this.#counts[from][r]) * program.most(this.#counts[to][s]);
@@ -184,6 +203,7 @@ export class TrafficProgram {
           const pairs = program.column(most);
           sent[r].add(pairs, 1);
           received[s].add(pairs, 1);
+          between[r][s].add(pairs, 1);
           cost.add(pairs, price);
           return pairs;
         };
@@ -196,5 +216,17 @@ export class TrafficProgram {
       }
     for (const sum of [...sent, ...received]) program.equate(sum);
     if (spread) program.atMost(together, spread.together);
+    this.#limitPairs(from, to, (r, s) => between[r][s]);
+    this.#limitPairs(to, from, (s, r) => between[r][s]);
+  }
+
+  /** Where at most L replicas of a workload end, each replica of its partner has at most L pairs. */
+  #limitPairs(own: number, partner: number, pairsOf: (own: number, partner: number) => Sum): void {
+    for (const { regions, most } of this.#limitsOf(own))
+      for (const [s, count] of this.#counts[partner].entries())
+        this.#program.atMost(
+          regions.reduce((sum, r) => sum.addSum(pairsOf(r, s), 1), new Sum().addSum(count, -most)),
+          0,
+        );
   }
 }
