@@ -81,8 +81,10 @@ function networkDifferences({
   network,
   holds,
 }: Pick<CheckContext, 'plan' | 'network' | 'holds'>): Difference[] {
+  const found = plan.network ? differences(plan.network, network?.() ?? {}, ['network']) : [];
   return [
-    ...(plan.network ? differences(plan.network, network?.() ?? {}, ['network']) : []),
+    // A plan with several regions lists its places. Without that list, it took its regions from its release's rules.
+    ...found.filter(({ pointer }) => plan.places || !pointer.startsWith('/network/crossRegionPercent')),
     ...(plan.holds && holds ? holds(plan.holds) : []),
   ];
 }

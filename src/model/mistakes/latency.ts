@@ -1,7 +1,8 @@
 /** Milliseconds that were written as microseconds. */
 
 import { locationOf } from '../network/latency-table.ts';
-import { areKnownApart } from '../places/apart.ts';
+import { areKnownApart, areLikelyApart } from '../places/apart.ts';
+import { largeCloud } from '../places/cloud-names.ts';
 import { type Place, placesOf } from '../places/tree.ts';
 import { byName } from '../snapshot/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -21,11 +22,17 @@ export function latencyMistakes(snapshot: Snapshot, pairs = snapshot.latency?.pa
   ]);
   return pairs.flatMap(({ from, to, microseconds }, i) => {
     const [a, b] = [named.get(from), named.get(to)];
-    if (microseconds >= LEAST_BETWEEN_REGIONS || !a || !b || !areKnownApart(a, b)) return [];
+    if (microseconds >= LEAST_BETWEEN_REGIONS || !a || !b || !areRegions(a, b)) return [];
     const [first, second] = [from, to].sort(byName);
     return {
       path: ['latency', 'pairs', i, 'microseconds'],
       message: `${first} and ${second} are only ${counted(microseconds, 'microseconds')} apart. If those are milliseconds, multiply them by 1000. If the places are that close, give their nodes the same region and cloud`,
     };
   });
+}
+
+/** The sites of a large cloud, such as `aws-paris` and `aws-frankfurt`, are never rooms or racks. */
+function areRegions(one: Place, other: Place): boolean {
+  const areLarge = [one, other].every(({ cloud }) => largeCloud(cloud));
+  return areKnownApart(one, other) || (areLarge && areLikelyApart(one, other));
 }

@@ -94,7 +94,7 @@ describe.each([
   ['spot', ['spot-allowed'], 0, 1, 0],
   ['bare', ['bare-pod'], 1, 1, 0],
   ['one node', ['room'], 0, 1, 1],
-  ['two nodes', ['keep-spread'], 1, 0, 0],
+  ['two nodes', [], 1, 0, 0],
   ['database', ['recreate', 'keep-majority'], 1, 1, 0],
   ['quota', ['resource-quota'], 0, 1, 0],
 ] as const)('%s', (name, causes, moves, evicted, pending) => {

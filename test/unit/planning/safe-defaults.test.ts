@@ -1,11 +1,9 @@
 /** What a plan under default settings must not give up: money, regions, zones, room, and a pool's last node. */
 import { describe, expect, test } from 'vitest';
 import { check, type Plan, plan, report, type Snapshot, toSnapshot } from '../../../client/library.ts';
-import { planValid } from '../../../client/planner/embedded.ts';
 import egress from '../../../examples/bill/egress.json' with { type: 'json' };
 import { canonicalSnapshot } from '../../../src/model/canonical.ts';
 import { nodesToRemove } from '../../../src/model/plan/removable.ts';
-import { type PlanRequest, readPlanRequest } from '../../../src/model/read-request.ts';
 import { withTrafficPrices } from '../../../src/model/request/traffic-prices.ts';
 import { stillHolds } from '../../../src/rules/later-check.ts';
 import { random } from '../../generate/random.ts';
@@ -47,7 +45,7 @@ describe('traffic without a stated price', () => {
   const priceOf = (one: Partial<Node>, other: Partial<Node>, more: Partial<Snapshot> = {}) => {
     const snapshot = {
       nodes: [node('a', undefined, 1, one), node('b', undefined, 1, other)],
-      workloads: ['a', 'b'].map((name) => ({ name, requests: {}, replicas: { [name]: 1 } })),
+      workloads: ['a', 'b'].map((name) => ({ name, requests: {}, replicas: { a: 1 } })),
       calls: [{ from: 'a', to: 'b', stress: '1M' }],
       ...more,
     };
@@ -99,20 +97,19 @@ describe('traffic without a stated price', () => {
     expect(priceOf({}, {}, apart('a', 'b', 80_000))).toBe('0.02');
   });
 
-  test("is in the request's currency, or else refused", async () => {
+  test("is in the request's currency", () => {
     expect(priceOf({ location: 'tokyo' }, { location: 'osaka' }, { currency: 'JPY' })).toBe('3');
-    await expect(plan({ ...bare, currency: 'XTS' })).rejects.toThrow(
-      /\/snapshot\/currency.*State trafficPrices/,
-    );
-    expect((await plan({ ...bare, currency: 'XTS', trafficPrices: [] }, QUICK)).status).toBe('optimal');
   });
 
-  test('stops no stored snapshot in a currency without a rate', async () => {
-    const snapshot = { ...bare, currency: 'ARS' };
-    const result = await planValid(readPlanRequest({ snapshot, options: QUICK }) as PlanRequest);
-    expect([result.bill.whole.saved, result.bill.traffic]).toEqual(['0.2', undefined]);
-    expect(causesOf(result)).toContain('unknown-traffic-cost');
-  });
+  test.each(['ARS', 'XTS'])(
+    "follows the nodes' prices in %s, which has no exchange rate",
+    async (currency) => {
+      const result = await plan({ ...bare, currency }, QUICK);
+      expect(movesOf(result).map(({ workload, to }) => `${workload} ${to}`)).toEqual([
+        'default/reports aws-1',
+      ]);
+    },
+  );
 
   test('is estimated for at most 100 locations, so that a plan stays small', async () => {
     const sites = (count: number, lone = 0): Snapshot => ({
@@ -122,7 +119,7 @@ describe('traffic without a stated price', () => {
           node(`lone${i}`, undefined, 1, { labels: { [REGION]: 'far' } }),
         ),
       ],
-      workloads: ['n0', 'n1'].map((name) => ({ name, requests: { cpu: 1 }, replicas: { [name]: 1 } })),
+      workloads: ['n0', 'n1'].map((name) => ({ name, requests: { cpu: 1 }, replicas: { n0: 1 } })),
       calls: [{ from: 'n0', to: 'n1', stress: '1M' }],
     });
     const prices = (snapshot: Snapshot) => withTrafficPrices(snapshot).trafficPrices?.length;
@@ -159,10 +156,10 @@ describe('traffic without a stated price', () => {
 
   test('is a stated part of the saving', async () => {
     const snapshot = {
-      nodes: [node('a', 'dublin'), node('b', 'frankfurt')],
+      nodes: [node('a', 'eu-west-1a'), node('b', 'eu-central-1a')],
       workloads: ['a', 'b'].map((name) => ({ name, requests: { cpu: 1 }, replicas: { [name]: 1 } })),
       calls: [{ from: 'a', to: 'b', stress: '1M' }],
-      trafficPrices: [{ from: 'dublin', to: 'frankfurt', pricePerGB: 0.1 }],
+      trafficPrices: [{ from: 'eu-west-1a', to: 'eu-central-1a', pricePerGB: 0.1 }],
     };
     const { bill, estimatedTraffic, warnings } = await plan(snapshot, QUICK);
     expect([bill.traffic?.before, estimatedTraffic]).toEqual(['0.432', { before: '0.072', after: '0' }]);
@@ -275,7 +272,8 @@ describe('a stated location', () => {
 
   test('gives way to a zone label', async () => {
     const nodes = snapshot.nodes.map((each) => ({ ...each, labels: { [ZONE]: 'one' } }));
-    expect(Object.keys((await plan({ ...snapshot, nodes }, QUICK)).placement[0].nodes)).toEqual(['a1', 'a2']);
+    const result = await plan({ ...snapshot, nodes }, { ...QUICK, spreadLevel: 'zone' });
+    expect(Object.keys(result.placement[0].nodes)).toEqual(['a1', 'a2']);
   });
 
   test("makes the check of another version's plan name the rule", async () => {

@@ -17,7 +17,7 @@ test('a service moves to its database, and the screen shows the gain', async () 
 
 test('the screen names a slower call, and what it costs to avoid that', async () => {
   const text = await screen(CROWDED);
-  expect(text).toContain('mean round trip 0 → 90 ms; traffic between locations 0 → 100 %');
+  expect(text).toContain('mean round trip 0 → 90 ms; traffic between regions 0 → 100 %');
   expect(text).toContain('! The call default/api -> default/db gets slower: from 0 ms to 90 ms.');
   expect(text).toContain('costs 292 USD a month of the saving (--keep-latency)');
   const tight = {

@@ -104,12 +104,18 @@ describe('--evacuate', () => {
 
   test('gives API callers the option that lifts an obstacle, and the page its own name for it', async () => {
     const request = {
-      snapshot: { nodes: zonedNodes('a1 a2'), workloads: [appOn('web', 'a1 a2')] },
-      options: { evacuate: { nodes: ['a1'] } },
+      snapshot: {
+        nodes: zonedNodes('a1 a2'),
+        workloads: [{ ...appOn('web', 'a1 a2'), moveStrategy: 'recreate' as const }],
+      },
+      options: { evacuate: { nodes: ['a1'] }, restarts: 'none' as const },
     };
     const report = reportOn({ request, plan: await embedded.plan(request) });
-    expect(report.risks?.[0]).toMatchObject({ flags: ['--pack'], options: { keepSpread: false } });
-    expect(forPage(report).risks?.[0].message).toMatch(/use the option keepSpread: false\.$/);
+    expect(report.risks?.[0]).toMatchObject({
+      flags: ['--restarts replicated'],
+      options: { restarts: 'replicated' },
+    });
+    expect(forPage(report).risks?.[0].message).toMatch(/use the option restarts: replicated\.$/);
   });
 
   const pinned = deployment('web', ['a'], { annotations: { 'restow.dev/movable': 'false' } });
@@ -117,7 +123,6 @@ describe('--evacuate', () => {
     ['a pin', list(nodes('ab'), pinned), 'a', 'shop/web-0', '--unpin opted-out'],
     ['a restart', list(nodes('abcd'), database), 'a', 'shop/db-0', '--restarts replicated'],
     ['a majority', THREE, 'a --restarts replicated', 'keep-majority', '--allow-majority'],
-    ['a spread', list(nodes('ab'), deployment('web', [...'ab'])), 'a', 'keep-spread', '--pack'],
   ])('names %s, and the flag that lifts it', async (_, dump, flags, subject, remedy) => {
     const { exitCode, stdout } = await screen(dump, `--evacuate ${flags}`);
     expect([exitCode, stdout.replaceAll(/\s+/g, ' ')]).toEqual([

@@ -54,7 +54,10 @@ describe('a hand-written snapshot', () => {
     ],
     [
       '/latency/pairs/0/microseconds',
-      written(CORE, {}, near),
+      {
+        ...written(CORE, {}, near),
+        nodes: ['frankfurt', 'virginia'].map((region, i) => machine('ab'[i], region, { region })),
+      },
       written(CORE, { labels: { [REGION]: 'campus' } }, near),
     ],
     [

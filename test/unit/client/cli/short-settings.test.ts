@@ -13,6 +13,7 @@ const TEXTS: Record<string, string> = {
   ...{ 'A,B': 'a,b', AMOUNT: '0.5', LIST: 'cpu=1', PLAN: '{"moves":[]}', JSON: '[]', GAP: '1%' },
   ...{ restarts: 'evictable', strategy: 'ilp', 'latency-in': 'end', steps: 'spot,arm', pool: 'pool=web:3' },
   ...{ reserve: 'rollouts,node-loss', 'minimum-saving': '3%', 'nodes-per-slot': '10%' },
+  'spread-level': 'zone',
 };
 
 test.each(Object.entries<OptionFlag>(OPTION_FLAGS))(

@@ -180,7 +180,7 @@ describe('estimates', () => {
   test('need a call graph, and in a converted cluster a known cloud', () => {
     expect(withTrafficPrices(quiet)).toEqual(quiet);
     expect(priceIn({ ...busy, defaults: {} }, 'cellar', 'us-east-1a')).toBeUndefined();
-    expect(priceIn(busy, 'cellar', 'us-east-1a')?.pricePerGB).toBe('0.02');
+    expect(priceIn(busy, 'us-east-1a', 'cellar')?.pricePerGB).toBe('0.09');
   });
 
   test('give way to stated prices, of which a zone beats its region', () => {
