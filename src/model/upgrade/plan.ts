@@ -57,7 +57,8 @@ const NOWHERE = 'restow.dev/needs-version-0.7';
 
 function withCurrentRules<Given extends PlanClaim>(plan: Given): Given {
   const warnings = plan.warnings?.map(upgradeWarning);
-  const facts = plan.facts ?? planFactsIn(plan, warnings);
+  const stated = plan.facts ?? planFactsIn(plan, warnings);
+  const facts = hasLostRules(plan) ? { ...stated, lacksRules: true } : stated;
   const upgraded = { ...plan, ...(warnings && { warnings }), ...factsField(facts) };
   const { rules, traffic } = plan;
   if (rules?.compliance) {
@@ -77,12 +78,16 @@ function withCurrentRules<Given extends PlanClaim>(plan: Given): Given {
 function planFactsIn(plan: PlanClaim, warnings: readonly Warning[] = []): PlanFacts {
   const isMarked = (mark: string): boolean =>
     warnings.some(({ code, subject }) => code === 'conversion' && subject === mark);
-  // Servers before 0.6 left out `rules` without a mark. A plan with latency limits always had some.
-  const hadRules = isBefore(plan, 6) || Boolean(plan.solverVersion && plan.calls?.limited);
   return {
     ...carriedFacts({ facts: factsIn(warnings) }).facts,
-    lacksRules: isMarked('rules') || (!plan.rules && hadRules && plan.slots.length > 0),
+    lacksRules: isMarked('rules'),
     // Version 0.6 kept no room for a lost node within its holds.
     looseHolds: isMarked('holds') || (plan.holds && isBefore(plan, 7)),
   };
+}
+
+/** Servers before 0.6 left out `rules` without a mark. A plan with latency limits always has some. */
+function hasLostRules(plan: PlanClaim): boolean {
+  const hadRules = isBefore(plan, 6) || Boolean(plan.solverVersion && plan.calls?.limited);
+  return !plan.rules && hadRules && plan.slots.length > 0;
 }

@@ -18,7 +18,6 @@ const DOUBTS: ReadonlySet<string | undefined> = new Set([
   'last-region-node',
   'overloaded-replica',
   'node-local',
-  'partial-dump',
 ]);
 
 /** Such as `cuts off Service shop/ingress`. Undefined if the plan cuts off none. */
@@ -32,9 +31,12 @@ export function downtimeText(
   {
     downtime,
     options = {},
+    facts,
     warnings: ofPlan,
   }: Pick<Plan, 'downtime'> &
-    Partial<Pick<Plan, 'warnings'>> & { options?: Parameters<typeof isReplicatedOnly>[0] | undefined },
+    Partial<Pick<Plan, 'warnings' | 'facts'>> & {
+      options?: Parameters<typeof isReplicatedOnly>[0] | undefined;
+    },
   warnings?: readonly Pick<ReportWarning, 'code' | 'cause'>[],
 ): string {
   const cutOff = cutOffText(ofPlan);
@@ -43,6 +45,7 @@ export function downtimeText(
     return isReplicatedOnly(options)
       ? `${counted(downtime, 'restarts')}, one replica of a workload at a time`
       : `${counted(downtime, 'replicas')} with downtime`;
-  const isSure = warnings?.every(({ code, cause }) => !DOUBTS.has(code) && !DOUBTS.has(cause));
+  const isSure =
+    !facts?.partialDump && warnings?.every(({ code, cause }) => !DOUBTS.has(code) && !DOUBTS.has(cause));
   return isSure ? 'no downtime' : 'new pods start first';
 }

@@ -127,7 +127,10 @@ const FEATURES: ((draft: Draft, draw: Random) => void)[] = [
   ({ objects }) =>
     objects.push(pod('db-0', 'n0', { metadata: controller('apps/v1', 'StatefulSet', 'absent') })),
   ({ settings }, draw) =>
-    Object.assign(settings, draw.pick([{ emptyDirs: 'stay' }, { unpin: ['node-broken', 'resized'] }])),
+    Object.assign(
+      settings,
+      draw.pick([{ emptyDirs: 'stay' }, { unpin: ['node-broken', 'resized', 'tainted-pool'] }]),
+    ),
 ];
 
 export function drawFactCluster(draw: Random): { objects: Json; settings: Draft['settings'] } {

@@ -259,7 +259,7 @@ export const SERVICE_ENTRIES: Case[] = [
       ...ON_W3,
       exposed(LOCAL),
     ],
-    {},
+    { unpin: ['tainted-pool'] },
     ends('a1', /^w3$/, BY_LABEL),
   ],
   [

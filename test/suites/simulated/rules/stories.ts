@@ -269,6 +269,6 @@ export const RULES: readonly Story[] = [
 ];
 
 /** As a server up to version 0.15 sent it by default. */
-function withoutRules({ rules: _, ...plan }: Plan): Plan {
+function withoutRules({ rules: _, facts: __, ...plan }: Plan): Plan {
   return { ...plan, warnings: [...plan.warnings, { code: 'conversion', subject: 'rules', message: '' }] };
 }

@@ -106,16 +106,16 @@ describe('--evacuate', () => {
     const request = {
       snapshot: {
         nodes: zonedNodes('a1 a2'),
-        workloads: [{ ...appOn('web', 'a1 a2'), moveStrategy: 'recreate' as const }],
+        workloads: [{ ...appOn('web', 'a1 a2'), mode: 'recreate' as const }],
       },
-      options: { evacuate: { nodes: ['a1'] }, restarts: 'none' as const },
+      options: { evacuate: { nodes: ['a1'] } },
     };
     const report = reportOn({ request, plan: await embedded.plan(request) });
     expect(report.risks?.[0]).toMatchObject({
-      flags: ['--restarts replicated'],
-      options: { restarts: 'replicated' },
+      flags: ['--allow-recreate'],
+      options: { allowRecreate: true },
     });
-    expect(forPage(report).risks?.[0].message).toMatch(/use the option restarts: replicated\.$/);
+    expect(forPage(report).risks?.[0].message).toMatch(/use the option allowRecreate: true\.$/);
   });
 
   const pinned = deployment('web', ['a'], { annotations: { 'restow.dev/movable': 'false' } });
