@@ -1,4 +1,6 @@
 {{- /* Without its roles, nothing could end a run. Helm prints only the name of a hook that fails, so the name has the remedy. */}}
+{{- /* If only administrators can start a run, the hook is left out, so that a release with a wrong image can be removed. */}}
+{{- if or (ne (include "restow.mode" .) "report") .Values.operators }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -26,3 +28,4 @@ spec:
           {{- include "restow.program" $ | nindent 10 }}
           args: [uninstall, --check]
           resources: {{ toJson .Values.sweeper.resources }}
+{{- end }}

@@ -378,6 +378,18 @@ async function refusesUninstall(user: Driver): Promise<void> {
   );
 }
 
+/** No Job ends here, as under an image that cannot be pulled. */
+async function removesFirstInstall(user: Driver): Promise<void> {
+  const { cluster } = user;
+  await installChart(user);
+  assert.match(
+    await helm(cluster, 'uninstall', 'restow', '--timeout', '20s'),
+    /release "restow" uninstalled/,
+  );
+  await installChart(user, 'operators[0].kind=User', 'operators[0].name=ann');
+  assert.match(await helm(cluster, 'get', 'hooks', 'restow'), /restow-abort-any-run-before-uninstall/);
+}
+
 async function listensOnLoopback(user: Driver): Promise<void> {
   await installChart(user);
   const account = await InCluster.as(user.cluster, 'restow-sweeper');
@@ -439,6 +451,7 @@ const CASES = {
   'an agent without adopt restarts no database': keepsUncheckedDatabase,
   'an operator pauses the agent across an upgrade, and resumes it': pausesAgent,
   'helm uninstall refuses during a run': refusesUninstall,
+  'a first install is removed without its image': removesFirstInstall,
   'the agent listens on every interface only in a pod': listensOnLoopback,
   'the chart and install bind the same roles': bindsAlike,
 };
