@@ -25,10 +25,10 @@ export interface Outcome {
 
 /** Records the commands that must not run twice, in a temporary folder of this machine. */
 export class CommandLog {
-  readonly #folder: string;
+  readonly folder: string;
 
   private constructor(folder: string) {
-    this.#folder = folder;
+    this.folder = folder;
   }
 
   static begin(): CommandLog {
@@ -42,7 +42,7 @@ export class CommandLog {
   }
 
   get name(): string {
-    return basename(this.#folder);
+    return basename(this.folder);
   }
 
   /**
@@ -57,7 +57,7 @@ export class CommandLog {
     variables: Readonly<Record<string, string>>,
     assert: () => void,
   ): Promise<Outcome> {
-    const claim = join(this.#folder, encodeURIComponent(key));
+    const claim = join(this.folder, encodeURIComponent(key));
     const readClaimFile = (name: string) =>
       existsSync(join(claim, name)) ? readFileSync(join(claim, name), 'utf8') : '';
     if (!existsSync(claim)) {
@@ -77,12 +77,12 @@ export class CommandLog {
 
   /** The last line that a command has printed so far. */
   lastLine(key: string): string | undefined {
-    const file = join(this.#folder, encodeURIComponent(key), 'output');
+    const file = join(this.folder, encodeURIComponent(key), 'output');
     return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').at(-1) : undefined;
   }
 
   end(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.folder, { recursive: true, force: true });
   }
 }
 

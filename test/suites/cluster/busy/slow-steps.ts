@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parse } from 'yaml';
 import { endRun } from '../../../../client/execute/end-run.ts';
 import { execute, takeOverJournal } from '../../../../client/execute/executing.ts';
 import { Run } from '../../../../client/execute/run.ts';
 import { binary } from '../build/build.ts';
+import { runClient } from '../client.ts';
 import { until } from '../scene.ts';
 import { FAULT } from '../stages.ts';
 import { TIME_OUT, withWebhook } from '../webhook.ts';
@@ -162,6 +164,28 @@ export const SLOW_STEPS: readonly Scenario[] = [
       assertExit(await user.run(['resume', '--yes']), 0, /Removed: a/);
       assert.equal(await label(), 'true');
       assert.equal(readFileSync(log, 'utf8'), 'aws node/a\n'.repeat(2));
+    },
+  },
+  {
+    name: "health and removal commands talk to the run's context, and not to the current one",
+    async play(user) {
+      const { folder, kubeconfig } = user.cluster;
+      const config = parse(readFileSync(kubeconfig, 'utf8'));
+      const contexts = ['staging', 'production'].map((name) => ({ ...config.contexts[0], name }));
+      const [both, plan, log] = ['both.kubeconfig', 'context-plan.json', 'contexts.log'].map((name) =>
+        join(folder, name),
+      );
+      writeFileSync(both, JSON.stringify({ ...config, contexts, 'current-context': 'staging' }));
+      const restow = (...args: string[]) => runClient(both, ...args, '--context', 'production');
+      const kubectl = binary('kubectl');
+      const note = (what: string) =>
+        `${kubectl} get nodes && echo ${what} $(${kubectl} config current-context) >>${log}`;
+      await restow('plan', '--out', plan, '--steps', 'none', '--reserve', 'none');
+      await restow('apply', plan, '--yes', '--health', note('health'), '--emptied', note('removal'));
+      assert.deepEqual(
+        [...new Set(readFileSync(log, 'utf8').trim().split('\n'))],
+        ['health production', 'removal production'],
+      );
     },
   },
 ];

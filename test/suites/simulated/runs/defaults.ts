@@ -108,8 +108,12 @@ const LATE_EMPTY_DIR = story(
   },
 );
 
-function balanced(name: string, play: (scene: Scene, excluded: () => string) => Promise<void>): Story {
-  return story(name, NODES, WEB, async (scene) => {
+function balanced(
+  name: string,
+  play: (scene: Scene, excluded: () => string) => Promise<void>,
+  more: Nodes = {},
+): Story {
+  return story(name, { ...NODES, ...more }, WEB, async (scene) => {
     const { site } = scene;
     const spec = { type: 'NodePort', selector: { app: 'log' } };
     site.store.put({
@@ -123,16 +127,18 @@ function balanced(name: string, play: (scene: Scene, excluded: () => string) => 
   });
 }
 
+const IDLE: Nodes = { i: [5], j: [5] };
+
 const REMOVALS = [
   balanced(
-    'a node leaves its load balancers 30 seconds before its removal command',
+    'a node of AWS leaves its load balancers 180 seconds before its removal command',
     async (scene, excluded) => {
       const cloud = new Cloud(scene.site);
       let [since, waitedMs] = [Infinity, 0];
       when(scene.site, excluded, () => (since = Date.now()));
       cloud.onDestroy = () => (waitedMs = Date.now() - since);
       assert.deepEqual([await scene.apply('--emptied', REMOVE), cloud.destroyed], [0, ['a']]);
-      assert.ok(waitedMs >= 30_000 && waitedMs < 35_000, `${waitedMs} ms`);
+      assert.ok(waitedMs >= 180_000 && waitedMs < 185_000, `${waitedMs} ms`);
     },
   ),
   ...Object.entries<(site: Site, client: Client) => unknown>({
@@ -171,6 +177,56 @@ const REMOVALS = [
       assert.equal(excluded(), '');
     },
   ),
+  ...Object.entries({ 'aws:///i-1': 180_000, 'gce://vm': 30_000 }).map(([providerID, waitMs]) =>
+    balanced(
+      `an emptied node and two empty ones of ${providerID} share one wait of ${waitMs / 1000} seconds`,
+      async (scene, excluded) => {
+        const cloud = new Cloud(scene.site);
+        for (const name of 'aij') scene.site.edit(name, { spec: { providerID } });
+        let since = Infinity;
+        const waits: number[] = [];
+        when(
+          scene.site,
+          () => excluded().length === 3,
+          () => (since = Date.now()),
+        );
+        cloud.onDestroy = () => waits.push(Date.now() - since);
+        assert.deepEqual([await scene.apply('--emptied', REMOVE), waits.length], [0, 3]);
+        assert.ok(
+          waits.every((each) => each >= waitMs - 1_000 && each < waitMs + 10_000),
+          `${waits}`,
+        );
+      },
+      IDLE,
+    ),
+  ),
+  balanced(
+    'a node that gets a pod during the shared wait stays, and returns to its load balancers',
+    async (scene, excluded) => {
+      const cloud = new Cloud(scene.site);
+      when(
+        scene.site,
+        () => excluded().length === 3,
+        () => scene.site.startJob('late', 'j'),
+      );
+      await scene.apply('--emptied', REMOVE);
+      assert.deepEqual([cloud.destroyed.toSorted(), excluded()], [['a', 'i'], '']);
+    },
+    IDLE,
+  ),
+  balanced(
+    'a pause during the shared wait returns all nodes to their load balancers',
+    async (scene, excluded) => {
+      const cloud = new Cloud(scene.site);
+      when(
+        scene.site,
+        () => excluded().length === 3,
+        () => void scene.site.begin(pause),
+      );
+      assert.deepEqual([await scene.apply('--emptied', REMOVE), cloud.destroyed, excluded()], [1, [], '']);
+    },
+    IDLE,
+  ),
   balanced("a person's label for load balancers stays", async (scene, excluded) => {
     const { site } = scene;
     site.edit('a', { metadata: { labels: { [EXCLUDED]: 'true' } } });
@@ -183,6 +239,25 @@ const REMOVALS = [
 ];
 
 const PAUSES = [
+  story("resuming a person's drain leaves an earlier pause of the agent", NODES, WEB, async (scene) => {
+    const { site } = scene;
+    await scene.run(pause);
+    const client = new Client(site, drain, 'a', '--yes');
+    await site.until(() => site.podsOf('web').length > 1);
+    await client.signal('SIGINT');
+    await client.end();
+    assert.equal(await scene.run(resume), 0);
+    assert.deepEqual([site.count(/stays paused/), site.count(/no longer paused/)], [1, 0]);
+    assert.deepEqual([await scene.run(resume), site.count(/no longer paused/)], [0, 1]);
+  }),
+  story("resuming a person's drain lifts the pause that stopped it", NODES, WEB, async (scene) => {
+    const { site } = scene;
+    const client = new Client(site, drain, 'a', '--yes');
+    await site.until(() => site.podsOf('web').length > 1);
+    await site.run(pause);
+    await client.end();
+    assert.deepEqual([await scene.run(resume), site.count(/no longer paused/)], [0, 1]);
+  }),
   story('pause stops an idle agent, and resume releases it', NODES, WEB, async (scene) => {
     const { site } = scene;
     assert.deepEqual([await scene.run(pause), await scene.run(pause)], [0, 0]);

@@ -143,12 +143,14 @@ const OF_COMMANDS: readonly Story[] = [
     await site.run(rollback);
     assert.deepEqual([site.inUse, site.appsOn('a')], ['bcxy', []]);
   }),
-  stopped('after the first removal command, a pause stops no removal', THREE, (fleet, site) =>
+  stopped('a pause between two removal commands spares the other nodes', THREE, (fleet, site) =>
     withCommand(
-      () => site.begin(pause),
+      async (node) => (node === 'a' && !site.count(/^Paused/) ? site.begin(pause) : 0),
       async () => {
         await fleet.scene.plan();
-        assert.deepEqual([await fleet.scene.apply('--emptied=true'), site.hasRun], [0, false]);
+        assert.equal(await fleet.scene.apply('--emptied=true'), 1);
+        fleet.scene.assertSaid(/Removed: a Paused/);
+        assert.deepEqual([await site.run(resume, '--yes'), site.hasRun], [0, false]);
         fleet.scene.assertSaid(/Removed: a, b, c/);
       },
     ),

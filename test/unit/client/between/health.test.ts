@@ -49,3 +49,10 @@ test('a partial result is unhealthy', () => {
   expect(queryFailure({ data, warnings: ['store unavailable'] })).toContain('store unavailable');
   expect(queryFailure({ data, isPartial: true })).toContain('partial');
 });
+
+test("a health command gets the run's kubeconfig and context", async () => {
+  const health = 'echo "$KUBECONFIG" $(cat "$(echo $KUBECONFIG | cut -d: -f1)"); exit 1';
+  expect(await healthFailure({ health }, {}, { kubeconfig: '/etc/two', context: 'production' })).toMatch(
+    /:\/etc\/two .*"current-context":"production"/,
+  );
+});
