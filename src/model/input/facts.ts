@@ -11,6 +11,6 @@ export function droppedFacts(snapshot: unknown, errors: ErrorList): void {
     ['facts'],
     'required',
     () =>
-      "this snapshot has lost its facts, and the cluster's safeguards with them. A client that was generated before version 0.17 drops them. Generate it again from this server's OpenAPI document, or send the dump instead",
+      "this snapshot has lost its facts, and the cluster's safeguards with them. A client that was generated for version 0.16 or earlier drops them. Generate it again from this server's OpenAPI document, or send the dump instead",
   );
 }
