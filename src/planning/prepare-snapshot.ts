@@ -111,7 +111,18 @@ function refuseMisfit(
   settings: Settings,
 ): void {
   const sources = new Prices(settings, new Warnings());
-  const isRepriced = new Set(nodes.filter((node) => sources.isStated(node)).map(({ name }) => name));
+  // An annotation names no currency, but a price that has replaced one is in the snapshot's.
+  const isRepriced = new Set(
+    given.nodes.flatMap(({ name, priceSource }, i) =>
+      (
+        priceSource === 'override'
+          ? Object.hasOwn(settings.nodePrices ?? {}, name)
+          : sources.isStated(nodes[i])
+      )
+        ? name
+        : [],
+    ),
+  );
   const keepsAmounts =
     !isConverted(given) ||
     given.nodes.some(

@@ -176,7 +176,11 @@ export class Prices {
 
   #stated(node: ClusterNode): StatedPrice | undefined {
     const named = this.#byName.get(node.name);
-    if (named !== undefined) return { amounts: [String(named)], title: 'nodePrices' };
+    const own = this.#standing.get(node.name);
+    const override = node.statedPrice !== undefined && { priceSource: 'override' as const };
+    if (named !== undefined) return { amounts: [String(named)], title: 'nodePrices', ...override };
+    // What has replaced an annotation keeps that rank.
+    if (own?.priceSource === 'override') return undefined;
     if (node.statedPrice !== undefined)
       return { amounts: [node.statedPrice], title: 'the annotation of the node', priceSource: 'annotation' };
     // Price files that were written for 0.9 and earlier list Alibaba's spot nodes as on-demand.
@@ -184,7 +188,6 @@ export class Prices {
       ? this.#row({ ...node, capacityType: 'on-demand' })
       : undefined;
     const row = this.#row(node) ?? (onDemand && { ...onDemand, lacksSpotRow: true });
-    const own = this.#standing.get(node.name);
     if (row || (own && !own.priceSource)) return row;
     const samples = Array.from(this.#samples.get(node.name) ?? [], rounded);
     if (samples.length === 0 || (this.#mayEstimate && lacksSpotDiscount(node, samples))) return undefined;

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 
 export const PriceSource = z
-  .enum(['annotation', 'opencost', 'built-in', 'flat-rate'])
+  .enum(['annotation', 'override', 'opencost', 'built-in', 'flat-rate'])
   .describe(
-    'Where `pricePerHour` comes from. Absent for a price that you stated. `built-in` and `flat-rate` are estimates, which any other source replaces.',
+    'Where `pricePerHour` comes from. Absent for a price that you stated, except that `override` marks one that replaces an annotation. `built-in` and `flat-rate` are estimates, which any other source replaces.',
   );
 export type PriceSource = z.infer<typeof PriceSource>;
 

@@ -1,5 +1,8 @@
 /** The upload after a run takes its prices from the server's last snapshot. */
+
 import { expect, test } from 'vitest';
+import { toSnapshot } from '../../../client/library.ts';
+import { pricesInUse } from '../../../src/prices/write.ts';
 import { machine } from './machines.ts';
 import { converted, deployment, list } from './objects.ts';
 
@@ -24,4 +27,14 @@ test('nodes keep their price and its source, and an opened node gets the discoun
   expect(opened).toEqual({ ...listed, name: 'opened' });
   expect(Number(opened.pricePerHour) / Number(opened.listPricePerHour)).toBeCloseTo(0.8);
   expect(warnings.filter(({ code }) => code === 'price-unused')).toEqual([]);
+});
+
+test('a price that has replaced an annotation stays, and is written by the name of its node', () => {
+  const objects = list(
+    machine('a', 'm5.large', { 'restow.dev/price-per-hour': '0.4' }),
+    deployment('web', ['a']),
+  );
+  const { snapshot: earlier } = toSnapshot(objects, { nodePrices: { a: '0.2' } });
+  expect(converted(objects, { earlier }).snapshot.nodes[0].pricePerHour).toBe('0.2');
+  expect(pricesInUse(earlier)).toMatchObject({ prices: [], nodePrices: { a: '0.2' } });
 });
