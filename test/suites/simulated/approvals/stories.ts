@@ -10,6 +10,7 @@ import { setStopSwitch } from '../runs/disturbances.ts';
 import { PROMETHEUS, type Sample } from '../targets/service.ts';
 import { APPROVED_DRAINS } from './drains.ts';
 import { APPROVAL_ENDINGS } from './endings.ts';
+import { PARTIAL_EVACUATIONS } from './partial.ts';
 import { alert, ask } from './person.ts';
 import { approveByPolicy, freeze, NIGHT, PARTLY_POOLED, TWO_DEAR } from './setups.ts';
 import { type Team, teamStory, WEB } from './team.ts';
@@ -421,5 +422,6 @@ export const APPROVALS: readonly Story[] = [
   ...ASKING,
   ...ALERTS,
   ...APPROVED_DRAINS,
+  ...PARTIAL_EVACUATIONS,
   ...APPROVAL_ENDINGS,
 ];
