@@ -11,6 +11,12 @@ const EFFECTS: Meanings = {
   failover: "A restart may hit a database's primary.",
   'fatal-node-loss':
     "The cluster survives a node's loss today, and not after the plan. A [reserve](reserve.md) prevents that.",
+  'fatal-zone-loss':
+    "The cluster has room for a zone's loss today, and not after the plan. [`zone-loss`](outages.md) prevents that.",
+  'fatal-region-loss': 'The same for a region, if no zone is affected.',
+  'fatal-cloud-loss': 'The same for a cloud, if no zone or region is affected.',
+  'short-outage':
+    'An [outage](outages.md#outages-that-lack-room-today) that the reserve covers lacks room today.',
   'gathered-majority': "Half or more of a database's members end on one node or in one zone.",
   'held-on-one-node': 'A held location has only one node, so none can take over if it fails.',
   'hints-changed': 'The [topology hints](routing.md#topology-hints) of a Service may change.',

@@ -1,7 +1,9 @@
 /** Where nothing adds nodes, the reserve keeps room for the replicas that autoscaled workloads had in the last week. */
+
 import type { PlanRequest } from '../../src/model/read-request.ts';
 import { ownerKey } from '../../src/model/replicas/owners.ts';
 import { countReplicas, totalReplicas } from '../../src/model/snapshot/placement.ts';
+import { namesOnlyPlaces } from '../../src/model/snapshot/reserve.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../src/model/snapshot.ts';
 
 const DAY_MS = 24 * 3_600_000;
@@ -30,7 +32,7 @@ export function withCounts(peaks: Peaks, snapshot: Snapshot, now: number): Peaks
   return Object.fromEntries([...recent].filter(([, counts]) => counts.length > 0));
 }
 
-/** One percentage serves all workloads, so each one's `maxReplicas` is lowered to its peak. A chosen reserve stays. */
+/** One percentage serves all workloads, so each one's `maxReplicas` is lowered to its peak. A chosen reserve stays, unless it names only places. */
 export function withPeakReserve({ snapshot, options }: PlanRequest, peaks: Peaks): PlanRequest {
   const growth = new Map<Workload, number>();
   for (const [owner, workloads] of autoscaled(snapshot)) {
@@ -38,7 +40,8 @@ export function withPeakReserve({ snapshot, options }: PlanRequest, peaks: Peaks
     const missing = Math.min(peaks[owner]?.[0][0] ?? 0, first.maxReplicas ?? 0) - totalReplicas(workloads);
     if (missing > 0 && countReplicas(first) > 0) growth.set(first, missing);
   }
-  if (growth.size === 0 || options.reserve !== undefined) return { snapshot, options };
+  const places = namesOnlyPlaces(options.reserve) ? options.reserve : undefined;
+  if (growth.size === 0 || (options.reserve !== undefined && !places)) return { snapshot, options };
   const percents = [...growth].map(([workload, missing]) =>
     Math.ceil((100 * missing) / countReplicas(workload)),
   );
@@ -47,6 +50,10 @@ export function withPeakReserve({ snapshot, options }: PlanRequest, peaks: Peaks
       ? each
       : { ...each, maxReplicas: countReplicas(each) + (growth.get(each) ?? 0) },
   );
-  const reserve = { ...snapshot.defaults?.reserve, scaleUp: Math.min(Math.max(...percents), MAX_PERCENT) };
+  const reserve = {
+    ...snapshot.defaults?.reserve,
+    ...places,
+    scaleUp: Math.min(Math.max(...percents), MAX_PERCENT),
+  };
   return { snapshot: { ...snapshot, workloads }, options: { ...options, reserve } };
 }

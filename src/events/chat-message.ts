@@ -1,4 +1,5 @@
 /** An event as a message for the incoming webhooks of Slack and Mattermost. */
+import { FATAL_OUTAGES } from '../model/plan/plan-causes.ts';
 import { parseStoredPlan } from '../model/upgrade/plan.ts';
 import { parseStoredSnapshot } from '../model/upgrade/snapshot.ts';
 import { reportOn } from '../planning/report/report.ts';
@@ -62,7 +63,7 @@ async function planDetails(store: TenantStore, type: EventType, name: string, id
   ];
 }
 
-/** The headline and the worst risk. */
+/** The headline, the worst risk, and any outage that the plan makes fatal. */
 async function reportLines(store: TenantStore, record: StoredDeploymentPlan): Promise<string[]> {
   const planned = await snapshotById(store, record.deployment, record.snapshot);
   if (!planned || planned.replicas > MAX_REPORTED_REPLICAS) return [];
@@ -71,6 +72,12 @@ async function reportLines(store: TenantStore, record: StoredDeploymentPlan): Pr
   if (!snapshotJson || !planJson) return [];
   const plan = parseStoredPlan(planJson);
   const request = { snapshot: parseStoredSnapshot(snapshotJson), options: plan.options };
-  const { headline, risks: [worst] = [] } = reportOn({ request, plan });
-  return [quoted(headline), ...(worst ? [`Worst risk: ${quoted(worst.message)}`] : [])];
+  const { headline, risks } = reportOn({ request, plan });
+  const [worst, ...others] = risks;
+  const outage = others.find(({ code }) => FATAL_OUTAGES.some((fatal) => fatal === code));
+  return [
+    quoted(headline),
+    ...(worst ? [`Worst risk: ${quoted(worst.message)}`] : []),
+    ...(outage ? [`Also: ${quoted(outage.message)}`] : []),
+  ];
 }

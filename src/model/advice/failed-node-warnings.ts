@@ -18,9 +18,9 @@ export function failedNodeWarnings(
   if (failed.length === 0 || defaults) return [];
   const { spare, held = new Set<string>() } = emptyNodes(indexed, options, plan, replay);
   const after = new Scenarios(indexed, options, replay, spare.union(held), plan.reserve?.witnesses);
-  const left = after.pendingAfterFailures(failed);
-  if (left.length === 0) return [];
   const subject = nodes[failed[0]].name;
+  const left = after.afterLoss({ nodes: new Set(failed), subject }).pending;
+  if (left.length === 0) return [];
   const names =
     failed.length > 1 ? `${subject} and ${counted(failed.length - 1, 'more nodes')} are` : `${subject} is`;
   const message = `${names} not ready, and the plan leaves no room for ${counted(left.length, 'replicas')} from there, such as one of ${workloads[left[0].workload].key}.`;

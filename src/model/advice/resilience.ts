@@ -29,7 +29,7 @@ export interface Resilience {
   readonly scaleUp: ResilienceCount;
 }
 
-type Planned = Pick<Plan, 'slots' | 'options' | 'reserve' | 'holds' | 'room'>;
+export type Planned = Pick<Plan, 'slots' | 'options' | 'reserve' | 'holds' | 'room'>;
 
 /**
  * Tests the whole cluster now, and after the plan, its holds and the removal of its nodes. The pods for which it keeps
@@ -63,7 +63,7 @@ export function nodeLossOf(
 }
 
 /** The cluster before or after a plan. */
-interface Side {
+export interface Side {
   readonly indexed: IndexedSnapshot;
   readonly moves: Replay;
   readonly scaleUpPercent: number;
@@ -71,7 +71,7 @@ interface Side {
   scenarios(memory?: MeasuredMemory): Scenarios;
 }
 
-function bothSides<Result>(
+export function bothSides<Result>(
   given: Snapshot,
   indexed: () => IndexedSnapshot,
   plan: Planned,

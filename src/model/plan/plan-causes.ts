@@ -1,6 +1,8 @@
 /** Generated clients refuse unknown warning codes, so these warnings of a plan have the code `conversion` and a cause. */
 import type { Warning } from '../plan.ts';
 
+export const FATAL_OUTAGES = ['fatal-zone-loss', 'fatal-region-loss', 'fatal-cloud-loss'] as const;
+
 const CAUSES = [
   'majority-in-one-location',
   'unprotected-limits',
@@ -13,6 +15,8 @@ const CAUSES = [
   'service-cut-off',
   'spread-gave-way',
   'safeguard',
+  ...FATAL_OUTAGES,
+  'short-outage',
 ] as const;
 
 /** The cause of a warning that only points to a field. Reports and the command show that field instead. */

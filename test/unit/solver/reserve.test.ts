@@ -3,6 +3,7 @@ import { resilienceOf } from '../../../src/model/advice/resilience.ts';
 import { checkPlan } from '../../../src/model/check/index.ts';
 import { DEFAULT_WORK_LIMIT, type Options, resolveOptions } from '../../../src/model/options.ts';
 import { nodesToRemove } from '../../../src/model/plan/removable.ts';
+import { withShortOutages } from '../../../src/model/request/short-outages.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { EXCHANGES } from '../../../src/solver/auto/tuning.ts';
 import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
@@ -173,6 +174,29 @@ test('up to six pods are solved exactly, and no bound is above the optimum', {
   }
   // The optimum of the rule may need a scheduling order that the solver does not count on.
   expect(exact).toBeGreaterThanOrEqual(0.95 * seeds);
+});
+
+test('no bound is above the optimum that has room to lose a zone', { timeout: 600_000 }, async () => {
+  const seeds = Number(process.env['RESERVE_SEEDS'] ?? (process.env['RESTOW_LONG'] ? 300 : 16));
+  let exact = 0;
+  for (let seed = 0; seed < seeds; seed++) {
+    const drawn = seed % 2 ? withPodRules(instance(seed), seed) : instance(seed);
+    const zones = 2 + ((seed >> 2) % 2);
+    const nodes = drawn.nodes.map((node, n) => ({
+      ...node,
+      labels: { 'topology.kubernetes.io/zone': `zone-${n % zones}`, ...node.labels },
+    }));
+    const snapshot = { ...drawn, nodes };
+    const options = withShortOutages(snapshot, {
+      ...objectives(seed)[(seed >> 1) % 2],
+      reserve: { ...(seed % 3 === 0 && reserve), zoneLoss: true },
+    });
+    const plan = await planOf(snapshot, { ...options, workLimit: 20_000_000 });
+    const optimum = reservedOptimum(snapshot, options);
+    expect(valuesOf(plan, 'bound')[0], `seed ${seed}`).toBeLessThanOrEqual(optimum);
+    if (valuesOf(plan, 'value')[0] <= optimum) exact += 1;
+  }
+  expect(exact).toBeGreaterThanOrEqual(0.9 * seeds);
 });
 
 test('plans with a drawn reserve and mixed rules pass the checker', { timeout: 600_000 }, async () => {
