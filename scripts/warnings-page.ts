@@ -8,6 +8,7 @@ const EFFECTS: Meanings = {
   'crosses-border':
     'A drain moves a workload across [a border](kubernetes.md#workloads), because it finds no place on its own side.',
   'empty-nodes': 'The saving includes nodes that are empty already.',
+  'empty-spares': 'The room for an [outage](outages.md) is on empty nodes, which an autoscaler may remove.',
   failover: "A restart may hit a database's primary.",
   'fatal-node-loss':
     "The cluster survives a node's loss today, and not after the plan. A [reserve](reserve.md) prevents that.",

@@ -106,14 +106,17 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
       ],
     ];
   });
-  const { pools, openable, from, target, spreadExceptions } = options as Pick<
+  const { pools, openable, from, target, spreadExceptions, reserve } = options as Pick<
     ResolvedOptions,
-    'target' | 'pools' | 'openable' | 'from' | 'spreadExceptions'
+    'target' | 'pools' | 'openable' | 'from' | 'spreadExceptions' | 'reserve'
   >;
   const node = nodeRenamer(openable, rename);
   return {
     ...options,
     ...Object.fromEntries(named),
+    ...(reserve?.newNodes && {
+      reserve: { ...Object.fromEntries(named).reserve, newNodes: reserve.newNodes.map(node) },
+    }),
     ...(from && {
       from: {
         ...from,

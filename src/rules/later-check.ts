@@ -147,10 +147,14 @@ function claimFor(plan: PlanClaim, snapshot: Snapshot, idle: readonly string[]):
   const places = checkableRoom(plan, snapshot);
   // Spare nodes are kept like any other, whatever they cost today. So they move from `reserve` and `room` to `keep`.
   const spare = [...(reserve?.nodes ?? []), ...(room?.nodes ?? [])].map(({ node }) => node);
+  const existing = new Set(snapshot.nodes.map(({ name }) => name));
+  const toRent =
+    reserve?.nodes.filter(({ node }) => !existing.has(node) && options.reserve?.newNodes?.includes(node)) ??
+    [];
   const keep = { nodes: [...(options.keep?.nodes ?? []), ...spare, ...idle] };
   return {
     slots,
-    ...(reserve && { reserve: { ...reserve, nodes: [] } }),
+    ...(reserve && { reserve: { ...reserve, nodes: toRent } }),
     ...(places && { room: places }),
     options: resolveOptions(snapshot, withExistingNames(snapshot, { ...given, keep })),
   };

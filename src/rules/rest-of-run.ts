@@ -15,7 +15,7 @@ export interface RunState {
   /** The same without the run's own restrictions, which do not bind the scheduler. The reserve is tested on it. */
   readonly unrestricted?: Snapshot;
   readonly witnesses?: NonNullable<Plan['reserve']>['witnesses'];
-  /** The real names of the nodes that the run adds. */
+  /** The real names of the nodes that the run adds for its moves. */
   readonly added?: readonly string[];
   /** The placement at the start of the run, computed on first use. */
   readonly start: () => RunStart;

@@ -17,7 +17,7 @@ export interface RunScope {
   readonly required?: readonly string[] | undefined;
   /** Nodes that the plan found empty and lists for removal. */
   readonly idle?: readonly string[];
-  /** Targets that do not exist yet. */
+  /** Targets and spare nodes that do not exist yet. */
   readonly open?: readonly Node[];
   /** The plan's reserve, and the empty nodes that it needs. */
   readonly reserve?: {
@@ -37,10 +37,13 @@ export function scopeOf(plan: Plan, snapshot: Snapshot): RunScope {
   const { openable, reserve, drain: required } = plan.options;
   const targets = new Set(movesOf(plan.slots).map(({ to }) => to));
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
-  const open = withOpenable({ nodes: [], workloads: [] }, openable, [...targets]).nodes.filter(
-    ({ name }) => targets.has(name) && !existing.has(name),
-  );
   const spare = plan.reserve?.nodes.map(({ node }) => node) ?? [];
+  const needed = targets.union(new Set(spare));
+  const open = withOpenable({ nodes: [], workloads: [] }, openable, needed).nodes.filter(
+    ({ name }) => needed.has(name) && !existing.has(name),
+  );
+  // A run knows its new spare nodes from `open`.
+  const { newNodes: _, ...parts } = reserve ?? {};
   // A new node that hosts pods only temporarily is removed as unused when the run ends.
   const removable = new Set(nodesToRemove(plan)).difference(
     new Set([...spare, ...open.map(({ name }) => name)]),
@@ -59,13 +62,18 @@ export function scopeOf(plan: Plan, snapshot: Snapshot): RunScope {
     open,
     ...(reserve && {
       reserve: {
-        parts: reserve,
+        parts,
         spare,
         ...(held && { held, holds: bindingHolds(plan) }),
         ...(isStated && { isStated }),
       },
     }),
   };
+}
+
+/** The new nodes that get no pod. A run adds them before it moves anything. */
+export function newSparesOf({ open = [], reserve }: RunScope): string[] {
+  return open.flatMap(({ name }) => (reserve?.spare.includes(name) ? name : []));
 }
 
 /** An earlier form of the plan lacks `holds`, so every workload counts. */

@@ -100,8 +100,10 @@ export interface EndBill {
 }
 
 export function billOfEnd(problem: Problem, { schedule, spare, held }: EndState): EndBill {
-  const isNew = (node: number): boolean => problem.room?.unbilled[node] === 1;
-  const [staying, bought] = [[...spare, ...held.filter((node) => !isNew(node))], held.filter(isNew)];
+  const isNew = (node: number): boolean =>
+    problem.room?.unbilled[node] === 1 || problem.reserve?.rentable.has(node) === true;
+  const empty = [...spare, ...held];
+  const [staying, bought] = [empty.filter((node) => !isNew(node)), empty.filter(isNew)];
   const billed = withNodesKept(problem, staying);
   const [before, after] = [chargesAfter(billed, EMPTY_SCHEDULE), chargesAfter(billed, schedule, bought)];
   return { billed, staying, bought, before, after };

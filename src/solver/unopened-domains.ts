@@ -38,6 +38,8 @@ export function unopenedDomainsOf(
   const addsDomain = (node: number): boolean =>
     maps.some((map) => map[node] >= 0 && !domainsToday(map).has(map[node]));
   const adding = new Set(nodeNames.filter((_, node) => addsDomain(node)).map(poolNameOf));
+  // The reserve is measured with its new nodes, so their pools must stay.
+  for (const name of options.reserve?.newNodes ?? []) adding.delete(poolNameOf(name));
   return {
     certainRules: domainRules.filter((rule) => !dependsOnPools(rule)),
     narrowed: withPools(options, ({ name }) => !adding.has(name)),

@@ -1,8 +1,10 @@
 import type { ResolvedOptions } from '../options.ts';
+import { outageLevels } from '../snapshot/reserve.ts';
 import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
+import { knownDemand } from './reserve-demand.ts';
 import { countUnrepaired, unrepaired } from './unrepaired.ts';
 
 /** The demands of `drain` and `repair` that a plan does not meet. */
@@ -16,13 +18,33 @@ export interface Unmet {
 /** Undefined without `drain` and `repair`. */
 export function unmetDemands(
   indexed: IndexedSnapshot,
-  { drain, repair }: Pick<ResolvedOptions, 'drain' | 'repair'>,
+  options: ResolvedOptions,
   replay: Replay,
 ): Unmet | undefined {
+  const { drain, repair } = options;
   if (!drain && !repair) return undefined;
   const inUse = drain ? undrained(indexed, drain.nodes, replay) : [];
   const broken = repair ? unrepaired(indexed, replay) : [];
-  return { list: [...inUse, ...broken], count: inUse.length + countUnrepaired(broken) };
+  const short = repair ? shortOutages(indexed, options, replay) : [];
+  return { list: [...inUse, ...broken, ...short], count: inUse.length + countUnrepaired(broken) };
+}
+
+/** The outages that lack room even with the nodes on offer. No move changes them, so the objective does not count them. */
+function shortOutages(indexed: IndexedSnapshot, options: ResolvedOptions, replay: Replay): Violation[] {
+  if (outageLevels(options.reserve).length === 0) return [];
+  return knownDemand(indexed, options).outages.flatMap(({ isShort, subject, level, place }): Violation[] =>
+    isShort
+      ? [
+          {
+            rule: 'reserve',
+            slot: replay.length,
+            subject,
+            excess: '1',
+            message: `losing the ${level} ${place} leaves pods Pending`,
+          },
+        ]
+      : [],
+  );
 }
 
 /** Nodes to be drained that host something in the end, sorted by name; the excess is how many replicas are left. */

@@ -27,7 +27,9 @@ export function impossibleOutages(snapshot: Snapshot, options: Options): ErrorLi
       ({ name, place, removableReason }) =>
         place === undefined && removableReason !== 'virtual' && !leaving.has(name),
     );
-    const left = placesIn((leaving.size > 0 ? all : paid).filter(({ name }) => !leaving.has(name)));
+    const left = placesIn(
+      (leaving.size > 0 || options.repair ? all : paid).filter(({ name }) => !leaving.has(name)),
+    );
     const refuse = (why: string): void =>
       errors.add(
         ['reserve', `${level}Loss`],
@@ -39,7 +41,7 @@ export function impossibleOutages(snapshot: Snapshot, options: Options): ErrorLi
       refuse(
         `the ${level} of every node, and none is known for ${firstAndMore(unknown.map(({ name }) => name))}`,
       );
-    else if (found.length < 2) refuse(`nodes in at least two ${level}s`);
+    else if ((options.repair ? placesIn(all) : found).length < 2) refuse(`nodes in at least two ${level}s`);
     else if (left.length < 2)
       refuse(`nodes in at least two ${level}s, and the drain leaves ${left[0] ? `only ${left[0]}` : 'none'}`);
   }

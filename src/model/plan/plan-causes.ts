@@ -17,6 +17,7 @@ const CAUSES = [
   'safeguard',
   ...FATAL_OUTAGES,
   'short-outage',
+  'empty-spares',
 ] as const;
 
 /** The cause of a warning that only points to a field. Reports and the command show that field instead. */

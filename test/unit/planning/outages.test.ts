@@ -8,6 +8,7 @@ import { readPlanRequest } from '../../../src/model/read-request.ts';
 import { withDefaults } from '../../../src/model/request/defaults.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { stillHolds } from '../../../src/rules/later-check.ts';
+import { newSparesOf, scopeOf } from '../../../src/rules/run-scope.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const ZONES = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'];
@@ -145,7 +146,7 @@ describe('a reserve for outages', () => {
 
   test('is refused with one place, an unknown place, or a drain that leaves one', () => {
     expect(refusal(cluster(1, 1), { reserve: { cloudLoss: true } })).toBe(
-      '/options/reserve/cloudLoss: cloud-loss needs nodes in at least two clouds. Found: aws',
+      '/options/reserve/cloudLoss: reserve.cloudLoss: cloud-loss needs nodes in at least two clouds. Found: aws',
     );
     const { nodes, workloads } = cluster(1, 1);
     const unplaced = { nodes: [...nodes, { name: 'x', allocatable: { cpu: '4' } }], workloads };
@@ -156,6 +157,47 @@ describe('a reserve for outages', () => {
       'the drain leaves only eu-west-1c',
     );
     expect(refusal(cluster(1, 1), { ...zoneLoss, drain: { nodes: ['a1'] } })).toBe('');
+  });
+});
+
+describe('a repair', () => {
+  const offers = (count: number) =>
+    ZONES.map((zone, z) => ({ ...nodeIn(zone, 'abc'[z]), pricePerHour: '1', count }));
+
+  test('rents the missing room as empty spares', async () => {
+    const snapshot = cluster(2, 4);
+    const {
+      plan: made,
+      monthlyBill,
+      resilience,
+      next,
+    } = await report(snapshot, { ...zoneLoss, repair: true, openable: offers(5) });
+    expect([made.cost.before, made.cost.after, leastRoom(snapshot, made), made.unmet]).toEqual([
+      '6',
+      '9',
+      24,
+      [],
+    ]);
+    expect(made.reserve?.nodes).toEqual(made.opened);
+    expect(causesOf(made)).toEqual([]);
+    expect(made.warnings.map(({ cause }) => cause)).toContain('empty-spares');
+    expect(monthlyBill).toEqual({ before: '4380', after: '6570' });
+    expect(resilience.outages).toMatchObject([{ before: ZONES, after: [] }]);
+    expect(next.action).toBe('save-plan');
+    expect(stillHolds(snapshot, made)).toMatchObject({ valid: true });
+    expect(newSparesOf(scopeOf(made, snapshot))).toEqual(['a-new-1', 'b-new-1', 'c-new-1']);
+  });
+
+  test('rents nodes in a second zone for a cluster that has one', async () => {
+    const snapshot = cluster(2, 4, ZONES.slice(0, 1));
+    const made = await plan(snapshot, { ...zoneLoss, repair: true, openable: offers(5).slice(0, 2) });
+    expect([made.cost.after, leastRoom(snapshot, made)]).toEqual(['4', 8]);
+  });
+
+  test('lists the outages that stay short', async () => {
+    const made = await plan(cluster(4, 4), { ...zoneLoss, repair: true, openable: offers(1) });
+    expect(made.unmet?.map(({ subject }) => subject)).toEqual(ZONES.map((zone) => `zone-loss ${zone}`));
+    expect([made.opened, causesOf(made)]).toEqual([[], ['short-outage']]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { LIMITS } from '../../../model/limits.ts';
-import { isCatalog, openedName } from '../../../model/options/openable.ts';
+import { isCatalog, openedIn, openedName } from '../../../model/options/openable.ts';
 import type { ResolvedOptions } from '../../../model/options.ts';
 import type { Problem } from '../../../model/problem.ts';
 import type { OpenablePool } from '../../../model/snapshot/node-groups.ts';
@@ -54,7 +54,14 @@ function listing(
   // A pool of the same price as a wanted one may be of no use, so long lists are cut evenly.
   const counts = pools.map((pool) => Math.min(pool.count, most(pool), options.maxMoves + 1));
   const share = Math.min(1, (LIMITS.nodes - pools.length) / sum(counts));
-  const openable = pools.map((pool, p) => ({ ...pool, count: Math.ceil(counts[p] * share) }));
+  const rentable = Map.groupBy(
+    options.reserve?.newNodes?.flatMap((name) => openedIn(pools)(name) ?? []) ?? [],
+    ({ pool }) => pool,
+  );
+  const openable = pools.map((pool, p) => ({
+    ...pool,
+    count: Math.max(Math.ceil(counts[p] * share), ...(rentable.get(pool) ?? []).map(({ index }) => index)),
+  }));
   const problem = toProblem(snapshot, { ...options, openable });
   const missing = new Map(
     pools.map(({ name, count }, p) => [openedName(name, 1), count - openable[p].count]),
