@@ -26,6 +26,7 @@ import type { Report } from '../src/planning/report/format.ts';
 import { createReport } from '../src/planning/report/report.ts';
 import { type RequestSettings, type Sources, toCluster, toRequest } from '../src/planning/request.ts';
 import { keepingExclusions } from '../src/planning/settings/combine.ts';
+import { Growth } from '../src/planning/settings/definition.ts';
 import { withOptionsInFull } from '../src/planning/settings/read.ts';
 import type { Permissions } from '../src/planning/solve-request.ts';
 import { Prices } from '../src/prices/format.ts';
@@ -48,7 +49,7 @@ const checkSettings = structureOf(Settings, AMOUNT_RULES);
 
 /** `catalog` lets the plan add nodes: of the default types if true, otherwise of the given ones. */
 export type ReportSettings = Omit<Settings, 'catalog'> &
-  Pick<Permissions, 'spot' | 'arm' | 'restarts' | 'allowRecreate' | 'rightSize'> & {
+  Pick<Permissions, 'spot' | 'arm' | 'restarts' | 'allowRecreate' | 'rightSize' | 'growth'> & {
     catalog?: boolean | Settings['catalog'];
   };
 
@@ -87,12 +88,20 @@ function planPrepared(prepared: unknown): Promise<Plan> {
 export async function report(
   input: Input | string | AsyncIterable<Uint8Array> | object,
   options?: Options,
-  { catalog, spot, arm, restarts, allowRecreate, rightSize, ...settings }: ReportSettings = {},
+  { catalog, spot, arm, restarts, allowRecreate, rightSize, growth, ...settings }: ReportSettings = {},
 ): Promise<Report> {
   const [files, conversion] = inputsOf({ ...settings, ...(typeof catalog === 'object' && { catalog }) });
   const stated = holdsSnapshot(input) ? requestOf(input as Input, options) : undefined;
   const cluster = stated ? valid(readPlanRequest(stated)) : await objectsOf(input);
-  const permissions = { catalog: Boolean(catalog), spot, arm, restarts, allowRecreate, rightSize };
+  const permissions = {
+    catalog: Boolean(catalog),
+    spot,
+    arm,
+    restarts,
+    allowRecreate,
+    rightSize,
+    growth: growthOf(growth),
+  };
   const asked = { ...conversion, ...permissions, options: stated?.options ?? fullOptions(options) };
   const request = attempt(() => toRequest({ ...files, cluster }, asked));
   return createReport(request, async (each) => planPrepared(copyOf(each)));
@@ -211,6 +220,15 @@ function asInvalid(error: unknown): unknown {
   if (!(error instanceof ReadError)) return error;
   return new InvalidInputError({
     errors: [{ pointer: '', code: 'format', message: error.message }],
+    total: 1,
+  });
+}
+
+function growthOf(growth: unknown): ReportSettings['growth'] {
+  const read = Growth.optional().safeParse(growth);
+  if (read.success) return read.data;
+  return valid<never>({
+    errors: [{ pointer: '/growth', code: 'format', message: 'growth must be a factor from 1 to 99' }],
     total: 1,
   });
 }

@@ -105,6 +105,8 @@ const SETTINGS: Meanings = {
     'The spread or a guessed traffic price may withhold a saving. The subject is the option that lifts it.',
   placeholder: 'A workload is below `ignorePriorityBelow`, so its replicas are ignored.',
   'resizes-ignored': 'Under `--unpin resized`, pods that move lose a limit that was raised in place.',
+  'growth-capped':
+    '`maxReplicas` keeps a workload from growing as much as [`growth`](../guides/what-if.md#the-load-doubles) asks.',
   'right-sized': 'The plan assumes [lower requests](../guides/usage.md#lower-requests).',
   'stale-calls': 'The network file names workloads without pods, whose calls are ignored.',
   'stale-names':

@@ -35,5 +35,6 @@ export function factsCopy(rename: Rename, workload: Copy<string>): Copy<Facts> {
     partialDump: same,
     rightSized: same,
     whatIf: same,
+    growthPercent: same,
   });
 }

@@ -18,6 +18,7 @@ export const RUN_FLAGS = {
   },
   'add-namespace': valueFlag('NAME', 'for --add: the namespace of manifests that state none'),
   'accept-uncounted': switchFlag('for --add: leave out resources whose pods cannot be counted'),
+  growth: valueFlag('FACTOR', "ask what this many times today's load would need and cost, such as 2"),
   'right-size': switchFlag('plan as if requests had been lowered to what usage allows'),
   spot: switchFlag('also allow spot nodes, for stateless workloads with several replicas'),
   arm: switchFlag('also allow new Arm nodes'),

@@ -22,7 +22,7 @@ const GROUPS: Readonly<Record<string, string>> = {
     'restarts allow-recreate unpin empty-dirs cross-regions no-traffic-guess right-size pack allow-majority allow-overload keep-room ignore-pending',
   'New nodes': 'catalog spot arm offer types-per-group openable',
   'Room and spread to keep':
-    'reserve reserve-nodes headroom gpu-headroom keep-spread spread-level spread-exceptions keep-zone-balance preference-price',
+    'growth reserve reserve-nodes headroom gpu-headroom keep-spread spread-level spread-exceptions keep-zone-balance preference-price',
   'Limits on disruption': `max-moves max-slots max-downtime nodes-per-slot replicas-per-slot workload-per-slot
     minimum-saving alpha lexicographic`,
   Search: 'strategy time-limit work-limit gap from service anonymize',

@@ -5,6 +5,7 @@ import { withTrafficPrices } from '../../src/model/request/traffic-prices.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { CatalogSettings } from '../../src/planning/alternatives.ts';
 import { permissionsOf } from '../../src/planning/request.ts';
+import { Growth } from '../../src/planning/settings/definition.ts';
 import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
 import { connect } from '../cluster/connect.ts';
@@ -32,11 +33,19 @@ export async function readRequest(
   deferOffers?: CatalogSettings['deferOffers'],
 ): Promise<PlanRequest> {
   const manifests = await manifestsOf(values);
-  const { catalog, spot, arm } = values;
+  const { catalog, spot, arm, growth } = values;
+  if (!Growth.optional().safeParse(growth).success)
+    throw new UsageError('--growth must be a factor from 1 to 99, such as 2 or 1.5');
   const chosen = chosenOptions(values);
   const settings = {
     ...conversionOf(values),
-    ...{ spot, arm, rightSize: values['right-size'], catalog: catalog === undefined ? undefined : true },
+    ...{
+      spot,
+      arm,
+      growth,
+      rightSize: values['right-size'],
+      catalog: catalog === undefined ? undefined : true,
+    },
     isFinal: true,
     // Options of the wrong form are refused below, by the names of their flags.
     options: Options.safeParse(chosen).success ? chosen : {},

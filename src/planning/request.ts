@@ -77,10 +77,10 @@ export function toRequest(sources: Sources, settings: RequestSettings): PlanRequ
 /** A catalog and manifests imply the permission to add nodes. */
 export function permissionsOf(
   { catalog: offered, manifests }: Pick<Sources, 'catalog' | 'manifests'>,
-  { catalog, spot, arm, rightSize, crossRegions, unpin, restarts, allowRecreate }: RequestSettings,
+  { catalog, spot, arm, rightSize, crossRegions, unpin, restarts, allowRecreate, growth }: RequestSettings,
 ): Permissions {
   const opens = offered ? true : (catalog ?? (manifests && true));
-  return { catalog: opens, spot, arm, rightSize, crossRegions, unpin, restarts, allowRecreate };
+  return { catalog: opens, spot, arm, rightSize, crossRegions, unpin, restarts, allowRecreate, growth };
 }
 
 /** The first half of `toRequest`, for callers that ask a live cluster for more before the permissions apply. */
@@ -107,7 +107,7 @@ function withNotices(snapshot: Snapshot, notices: readonly string[]): Snapshot {
 
 function convert(sources: Sources, settings: RequestSettings): (ClusterSnapshot & PlanRequest) | InputErrors {
   const { cluster, catalog, manifests, notices = [] } = sources;
-  const options = { ...settings.options, ...(manifests && { makeRoom: true }) };
+  const options = { ...settings.options, ...((manifests || settings.growth) && { makeRoom: true }) };
   const inOptions = optionsErrors(settings.options ?? {}, ['options']);
   if (inOptions.total > 0) return inDocumentOrder(settings, '', [inOptions]);
   const permissions = permissionsOf(sources, settings);

@@ -72,6 +72,15 @@ export const CARRIED_FACTS = {
   whatIf: Flag.describe('Whether pending pods come from manifests that the cluster lacks.'),
 };
 
+export const GrowthPercent = z
+  .int()
+  .min(1)
+  .max(9900)
+  .optional()
+  .describe(
+    'With `growth`: by how much the load exceeds that of the cluster. Such a plan cannot be applied.',
+  );
+
 export const Facts = z
   .strictObject({
     needs: listOf(NodeNeed).describe('The nodes that stay for a Service, a daemon or a pool.'),
@@ -87,6 +96,7 @@ export const Facts = z
     cloudNodes: Nodes.optional().describe('Beside those, the nodes of the large clouds.'),
     emptyDirWorkloads: Workloads.optional().describe('Workloads that lose emptyDir data when they move.'),
     keepsEmptyDirs: Flag.describe('Whether no pod with an emptyDir on disk may move, also a later one.'),
+    growthPercent: GrowthPercent,
     ...CARRIED_FACTS,
   })
   .meta({

@@ -1,7 +1,8 @@
 import { money } from '../../model/decimal.ts';
+import { grownTraffic } from '../growth.ts';
 import type { Solved } from '../solve-request.ts';
 
 /** The whole hourly bill before a plan. */
-export function billToday({ plan }: Solved): bigint {
-  return money(plan.bill.whole.before);
+export function billToday({ request, plan }: Solved): bigint {
+  return money(plan.bill.whole.before) - grownTraffic(request.snapshot);
 }

@@ -7,6 +7,7 @@ import { nodesToRemove } from '../../model/plan/removable.ts';
 import { labelOf } from '../../model/snapshot/instances.ts';
 import { byName, occupiedNodes } from '../../model/snapshot/placement.ts';
 import type { Node } from '../../model/snapshot.ts';
+import { grownTraffic } from '../growth.ts';
 import type { Solved } from '../solve-request.ts';
 import type { BillPart, Report } from './format.ts';
 import { formatAmount, monthlyAmount, signedMoney, sumOfPrices } from './wording.ts';
@@ -24,7 +25,10 @@ export function billParts(
     const scheduled = signedMoney(room?.scheduledTraffic ?? '0');
     parts.push({
       kind: 'traffic',
-      ...amounts([monthly(traffic.before), monthly(traffic.after) + scheduled]),
+      ...amounts([
+        monthly(signedMoney(traffic.before) - grownTraffic(solved.request.snapshot)),
+        monthly(traffic.after) + scheduled,
+      ]),
     });
   }
   if (commitments) {

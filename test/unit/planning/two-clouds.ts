@@ -215,7 +215,10 @@ export const TWO_CLOUD_CASES: Record<string, CloudCase> = {
   'an unknown latency gets one line': {
     snapshot: egress('2M', 'gcp-belgum'),
     verify: ({ risks }) =>
-      expect(risks?.[0].message).toBe('Unknown latency may block moves: aws-ireland -> gcp-belgium.'),
+      expect(risks?.slice(0, 2).map(({ message }) => message)).toEqual([
+        expect.stringContaining('losing the zone aws-ireland'),
+        'Unknown latency may block moves: aws-ireland -> gcp-belgium.',
+      ]),
   },
   'no saving crosses to KubeEdge': {
     objects: list(aws('c1'), aws('e1', EDGE), anchors('e1'), apps('c1')),
@@ -230,7 +233,12 @@ export const TWO_CLOUD_CASES: Record<string, CloudCase> = {
     crossRegions: true,
     objects: list(aws('a1'), aws('s1', BRAZIL), apps('a1 s1')),
     verify: (report) => {
-      expect(causes(report).slice(0, 3)).toEqual(['last-region-node', 'added-traffic', 'regional-prices']);
+      expect(causes(report).slice(0, 4)).toEqual([
+        'last-region-node',
+        'fatal-zone-loss',
+        'added-traffic',
+        'regional-prices',
+      ]);
       expect(said(report)).toMatch(/us-east-1 loses its last worker.*--keep a1/);
     },
   },

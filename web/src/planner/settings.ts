@@ -61,7 +61,7 @@ function optionsOf({ catalog, rightSize, spot, arm, crossRegions, unpin, ...opti
   return options;
 }
 
-const { emptyDirs: _, offer: __, ...OF_PAGE } = PlanningSettings.shape;
+const { emptyDirs: _, offer: __, growth: ___, ...OF_PAGE } = PlanningSettings.shape;
 const readSettings = settingsReader(OF_PAGE, true);
 
 /** The JSON can hold anything, and short forms too. @throws InvalidSettings */

@@ -68,6 +68,7 @@ test('a plan that takes the room of pending pods says so, and the default keeps 
   expect((await plan(waiting(1))).warnings.map(({ cause }) => cause)).toEqual([
     'empty-nodes',
     'fatal-node-loss',
+    'fatal-zone-loss',
   ]);
   expect(await plan(waiting(3))).toMatchObject({
     warnings: [],
