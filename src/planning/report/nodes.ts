@@ -41,7 +41,7 @@ export function reportNodes(
   const removed = new Set(nodesToRemove(plan));
   const guessed = new Set(given.facts?.flatRateNodes);
   const removerOf = removerIn(given);
-  const held = new Set(plan.room?.nodes.map(({ node }) => node));
+  const held = new Set([...(plan.room?.nodes ?? []), ...(plan.reserve?.nodes ?? [])].map(({ node }) => node));
   const byNode = podsByNode(snapshot, plan);
   if (given.alternatives?.whatIf) addPlaces(byNode, snapshot, plan);
   const outcomeOf = ({ name, billedWhenEmpty }: Node, pods: ReportPod[]): ReportNode['outcome'] => {

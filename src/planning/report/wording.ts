@@ -67,7 +67,8 @@ export function sumOfPrices(nodes: readonly { pricePerHour?: string | number | u
 export function purposeOf({ options }: Plan): string | undefined {
   const goals = [
     options.drain && `to drain ${someOf(options.drain.nodes, 60)}`,
-    options.repair && 'to repair broken rules',
+    options.repair &&
+      (options.reserve?.newNodes ? 'for room to survive an outage' : 'to repair broken rules'),
     options.rebalance && 'to rebalance',
     options.target && 'to reach the target placement',
     options.preferencePrice && 'to meet preferences',

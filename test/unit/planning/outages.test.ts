@@ -171,6 +171,7 @@ describe('a repair', () => {
       monthlyBill,
       resilience,
       next,
+      headline,
     } = await report(snapshot, { ...zoneLoss, repair: true, openable: offers(5) });
     expect([made.cost.before, made.cost.after, leastRoom(snapshot, made), made.unmet]).toEqual([
       '6',
@@ -183,6 +184,7 @@ describe('a repair', () => {
     expect(made.warnings.map(({ cause }) => cause)).toContain('empty-spares');
     expect(monthlyBill).toEqual({ before: '4380', after: '6570' });
     expect(resilience.outages).toMatchObject([{ before: ZONES, after: [] }]);
+    expect(headline).toMatch(/more for room to survive an outage: 6 → 9 nodes/);
     expect(next.action).toBe('save-plan');
     expect(stillHolds(snapshot, made)).toMatchObject({ valid: true });
     expect(newSparesOf(scopeOf(made, snapshot))).toEqual(['a-new-1', 'b-new-1', 'c-new-1']);

@@ -57,7 +57,7 @@ describe.each(['makeRoom', 'keepRoom'])('%s', (option) => {
       workloads: [base, waiting('db', 1, 'frankfurt', gang), waiting('orders', 1, 'iowa', gang)],
     });
     expect(found.status).toBe('feasible');
-    expect(found.warnings.filter(({ cause }) => cause !== 'fatal-node-loss')).toMatchObject([
+    expect(found.warnings.filter(({ cause }) => !cause?.startsWith('fatal-'))).toMatchObject([
       { cause: 'pending-latency', subject: 'default/orders -> default/db' },
       // A plan that makes room keeps every node, so its bill already has the empty ones.
       ...(option === 'keepRoom' ? [{ cause: 'empty-nodes' }] : []),

@@ -23,7 +23,7 @@ describe('a service and its database', () => {
       [[expect.stringContaining('reports-0 gcp-1>aws-')]],
       'optimal',
     ]);
-    expect(plan.warnings).toMatchObject([{ cause: 'fatal-node-loss' }]);
+    expect(plan.warnings).toMatchObject([{ cause: 'fatal-node-loss' }, { cause: 'fatal-zone-loss' }]);
     expect(workloads.find(({ workload }) => workload === 'default/orders')).toMatchObject({
       proved: true,
       reasons: [
