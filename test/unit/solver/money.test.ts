@@ -40,8 +40,9 @@ test('after a price rise outside the committed region, no false bound keeps the 
   const nodes = today.nodes.map((node) =>
     node.location === today.commitments[0].region ? node : { ...node, pricePerHour: 0.4 * node.pricePerHour },
   );
-  const from = await plan({ ...today, nodes }, { workLimit: 400_000 });
-  expectBest(await plan(today, { workLimit: 400_000, from }), 6.281);
+  const options = { workLimit: 400_000, spreadLevel: 'zone' } as const;
+  const from = await plan({ ...today, nodes }, options);
+  expectBest(await plan(today, { ...options, from }), 6.281);
 });
 
 test('HiGHS gets no column near 2^31, and no coefficient that it would ignore', () => {

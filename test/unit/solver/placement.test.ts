@@ -160,6 +160,6 @@ test('brute force draws every option under which the phase runs', async () => {
     'preferencePrice',
     'target',
   ];
-  const noRules = ['strategy', 'workLimit', 'from', 'steps', 'gap'];
+  const noRules = ['strategy', 'workLimit', 'from', 'steps', 'gap', 'guessTraffic'];
   expect(new Set(Object.keys(Options.shape)).difference(drawn)).toEqual(new Set([...without, ...noRules]));
 });
