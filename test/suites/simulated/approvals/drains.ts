@@ -66,6 +66,15 @@ export const APPROVED_DRAINS: readonly Story[] = [
     await team.approve(70);
     await team.assertPlans('applied', 'lapsed');
   }),
+  teamStory(
+    'a drain gathers a workload that has no second node left',
+    { ...PARTLY_POOLED, nodes: { a: [5], b: [1] }, apps: { web: ['ab'] } },
+    async (team) => {
+      await team.request(evacuate('a'));
+      await team.approve();
+      await team.assertEnd('bb', /^applied/);
+    },
+  ),
   teamStory('a drain outlasts one of its nodes', BEFORE_WINDOW, async (team) => {
     await requestApproved(team, evacuate('ad'));
     team.dropNode('a');

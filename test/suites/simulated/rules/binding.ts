@@ -93,6 +93,14 @@ const CASES: Partial<Record<string, readonly Temptation[]>> = {
     },
   ],
   keepSpread: [{ apps: { ...SHOP, web: ['ac'] }, flags: [], says: /found no way.*shop\/web/ }],
+  spreadExceptions: [
+    {
+      apps: { ...SHOP, web: ['ac'] },
+      flags: ['--spread-exceptions [{"workload":"shop/web","level":"none"}]'],
+      inUse: 'bc',
+      says: /Done/,
+    },
+  ],
   spreadLevel: [
     {
       nodes: {
