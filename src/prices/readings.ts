@@ -9,6 +9,8 @@ import type { PriceBook, Reading } from './format.ts';
  * The range is well below 730, so that an amount never fits both as an hour's and as a month's.
  */
 const FITTING = { least: 1 / 30, most: 8 };
+/** A type's list price leaves less doubt than its size. A discounted year must not pass for a month. */
+const MOST_TIMES_LIST = 4;
 
 export interface Machine {
   readonly name: string;
@@ -59,21 +61,20 @@ function fittingShare(
   const key = (instanceType = ''): string => instanceType.trim().toLowerCase();
   const byName = new Map(machines.map((machine) => [machine.name, machine]));
   const byType = new Map(machines.map((machine) => [key(machine.instanceType), machine]));
-  const usualOf = ({ instanceType, size = {} }: Partial<Machine> = {}): number | undefined =>
-    builtInType(instanceType)?.price ?? usualPrice(size);
-  const ratios = [
-    ...Object.entries(nodePrices).map(([name, price]) =>
-      timesUsual(price, currency, usualOf(byName.get(name))),
+  const fits = (
+    price: string | number | undefined,
+    { instanceType, size = {} }: Partial<Machine> = {},
+  ): boolean[] => {
+    const listed = builtInType(instanceType)?.price;
+    const ratio = timesUsual(price, currency, listed ?? usualPrice(size));
+    const most = listed === undefined ? FITTING.most : MOST_TIMES_LIST;
+    return ratio ? [ratio >= FITTING.least && ratio <= most] : [];
+  };
+  const judged = [
+    ...Object.entries(nodePrices).flatMap(([name, price]) => fits(price, byName.get(name))),
+    ...prices.flatMap(({ instanceType, pricePerHour, cpu, memory, gpu }) =>
+      fits(pricePerHour, byType.get(key(instanceType)) ?? { instanceType, size: { cpu, memory, gpu } }),
     ),
-    ...prices.map(({ instanceType, pricePerHour, cpu, memory, gpu }) =>
-      timesUsual(
-        pricePerHour,
-        currency,
-        usualOf(byType.get(key(instanceType)) ?? { instanceType, size: { cpu, memory, gpu } }),
-      ),
-    ),
-  ].flatMap((ratio) => ratio || []);
-  return (
-    ratios.filter((ratio) => ratio >= FITTING.least && ratio <= FITTING.most).length / (ratios.length || 1)
-  );
+  ];
+  return judged.filter(Boolean).length / (judged.length || 1);
 }

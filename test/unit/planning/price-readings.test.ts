@@ -96,6 +96,7 @@ test.each<[string, Machine, number, RegExp]>([
 
 test.each<[string, string, Machine, RegExp]>([
   ['fits no reading', 'Instance type,Price\nm5.xlarge,3', SMALL, /an hour or a month/],
+  ['states a discounted year', 'Instance type,Price\nm5.xlarge,1009', SMALL, /an hour or a month/],
   ['fits two readings', 'Instance type\tPrice\nm6i.8xlarge\t1.250', LARGE, /ambiguous/],
   ['has no currency', 'Instance type,Price,Currency\nm5.xlarge,140,XXX', SMALL, /an hour or a month/],
   ['has no exchange rate', 'Instance type,Price (EGP)\nm5.xlarge,9.5', SMALL, /an hour or a month/],
