@@ -5,12 +5,14 @@ import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { Move, Plan, PlanClaim } from '../../src/model/plan.ts';
 import { byName } from '../../src/model/snapshot/placement.ts';
 import type { LabelSelector } from '../../src/model/snapshot/pod-scheduling.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
 import { snapshotWarnings } from '../../src/model/warnings/snapshot-warnings.ts';
 import type { Planner, RequestBody } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
 import { InvalidRequest } from '../terminal/input-errors.ts';
 import { sparingCommitments } from './commitments.ts';
 import { fields, type Rename, same } from './fields.ts';
+import { poolsWithStatedPlaces } from './places.ts';
 import { keepPseudonyms, revealed } from './pseudonyms.ts';
 import { selector as labelSelector, labels } from './scheduling.ts';
 import { anonymized, nodeCopy, renamedWorkload } from './snapshot.ts';
@@ -48,7 +50,7 @@ export function anonymous(planner: Planner): Planner {
     plan: (body, onProgress, isLate) =>
       ask(
         body,
-        (rename) => ({ options: optionsOf(withOwners(body), rename) }),
+        (rename) => ({ options: optionsOf(body.snapshot, withOwners(body), rename) }),
         (renamed) => planner.plan(renamed, onProgress, isLate),
       ).then((plan) => identified(plan, body)),
     explain: (body, _plan, isLate) =>
@@ -58,13 +60,14 @@ export function anonymous(planner: Planner): Planner {
           const { empty } = body.reasons as { empty?: readonly string[] };
           const nodes = empty?.map((name) => rename('node', name));
           return {
-            options: optionsOf(withOwners(body), rename),
+            options: optionsOf(body.snapshot, withOwners(body), rename),
             reasons: { ...body.reasons, ...(nodes && { empty: nodes }) },
           };
         },
         (renamed) => planner.explain(renamed, undefined, isLate),
       ).then((explanation) => ({ ...explanation, plan: identified(explanation.plan, body) })),
-    check: (body) => ask(body, (rename) => ({ plan: planOf(body.plan, rename) }), planner.check),
+    check: (body) =>
+      ask(body, (rename) => ({ plan: planOf(body.snapshot, body.plan, rename) }), planner.check),
   };
 }
 
@@ -87,7 +90,7 @@ function identified(
   return { ...plan, warnings: [...hidden, ...plan.warnings], ...(clusterId && { clusterId }) };
 }
 
-function optionsOf<Options extends object>(options: Options, rename: Rename): Options {
+function optionsOf<Options extends object>(snapshot: Snapshot, options: Options, rename: Rename): Options {
   const named = CHOICES.flatMap((option) => {
     const choice = (options as Partial<Record<(typeof CHOICES)[number], Choice | 'none'>>)[option];
     if (choice === undefined || choice === 'none') return [];
@@ -152,7 +155,7 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
         .sort((a, b) => byName(a.name, b.name)),
     }),
     ...(openable && {
-      openable: openable
+      openable: poolsWithStatedPlaces(snapshot, openable)
         .map(({ count, ...node }) => ({ ...nodeCopy(rename)(node), count }))
         .sort((a, b) => byName(a.name, b.name)),
     }),
@@ -169,7 +172,7 @@ function nodeRenamer(openable: ResolvedOptions['openable'], rename: Rename): (na
 }
 
 /** Keeps only a plan's moves and options. */
-function planOf({ slots, options }: PlanClaim, rename: Rename): PlanClaim {
+function planOf(snapshot: Snapshot, { slots, options }: PlanClaim, rename: Rename): PlanClaim {
   const move = fields<Move>({
     workload: (ref) => renamedWorkload(rename, ref),
     replica: (name) => rename('pod', name),
@@ -179,6 +182,6 @@ function planOf({ slots, options }: PlanClaim, rename: Rename): PlanClaim {
   });
   return {
     slots: slots.map(({ moves }) => ({ moves: moves.map(move) })),
-    ...(options && { options: optionsOf(options, rename) }),
+    ...(options && { options: optionsOf(snapshot, options, rename) }),
   };
 }
