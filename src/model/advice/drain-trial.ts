@@ -29,6 +29,14 @@ export interface DrainTrial {
   readonly isInconclusive: boolean;
 }
 
+/** One stage of a drain. */
+export interface TrialStage {
+  /** Only the replicas of these workloads leave. */
+  readonly workloads?: ReadonlySet<string>;
+  /** The replicas that move without downtime leave these nodes, and not the drained ones. */
+  readonly relieved?: ReadonlySet<string>;
+}
+
 /** The trial has one slot, so only the rules about its outcome count. */
 const OF_OUTCOME: readonly Rule[] = [
   'reserve',
@@ -44,7 +52,11 @@ const OF_OUTCOME: readonly Rule[] = [
   'max-downtime',
 ];
 
-export function tryDrain(given: Snapshot, { openable: _, ...chosen }: Options): DrainTrial {
+export function tryDrain(
+  given: Snapshot,
+  { openable: _, ...chosen }: Options,
+  stage: TrialStage = {},
+): DrainTrial {
   const snapshot = withoutPlaceholders(given, chosen.ignorePriorityBelow);
   const options = resolveOptions(snapshot, { ...chosen, keep: { nodes: billedNodes(snapshot) } });
   const drained = new Set(options.drain?.nodes);
@@ -55,9 +67,12 @@ export function tryDrain(given: Snapshot, { openable: _, ...chosen }: Options): 
   const excluded = new Set(options.exclude.workloads);
   const isFaulty = (key: string, node: string): boolean =>
     !excluded.has(key) && (overfull.has(node) || misplaced.has(`${key} ${node}`));
-  const pods = workloads.flatMap(({ counts, key }, workload) => {
+  const pods = workloads.flatMap(({ counts, key, mode }, workload) => {
+    if (stage.workloads?.has(key) === false) return [];
     const leaves = ({ node, movable = true }: { node: number; movable?: boolean }): boolean =>
-      sources.has(nodes[node].name) || (movable && isFaulty(key, nodes[node].name));
+      stage.relieved
+        ? stage.relieved.has(nodes[node].name) && movable && mode === 'surge' && !excluded.has(key)
+        : sources.has(nodes[node].name) || (movable && isFaulty(key, nodes[node].name));
     return [...(counts.some(({ node }) => leaves({ node })) ? indexed.replicas(workload) : [])]
       .filter(([, replica]) => leaves(replica))
       .map(([replica, { node, volumes }]): Leaving => ({ workload, replica, from: node, volumes }));
@@ -72,7 +87,7 @@ export function tryDrain(given: Snapshot, { openable: _, ...chosen }: Options): 
       }))
       .filter(({ count }) => count > 0),
   }));
-  const closed = new Set([...drained, ...overfull, ...options.exclude.nodes]);
+  const closed = new Set([...drained, ...overfull, ...options.exclude.nodes, ...(stage.relieved ?? [])]);
   const scheduler = new SimulatedScheduler(
     { ...indexed, workloads: staying },
     [],
@@ -84,7 +99,8 @@ export function tryDrain(given: Snapshot, { openable: _, ...chosen }: Options): 
   const order = new TrialOrder(indexed, options, pods);
   const moves: Move[] = [];
   const unplaced: DrainTrial['unplaced'][number][] = [];
-  for (const { pod, node } of scheduler.place(pods, (each, targets) => order.candidates(each, targets))) {
+  const mayStay = stage.relieved !== undefined;
+  for (const { pod, node } of scheduler.place(pods, (each, all) => order.candidates(each, all, mayStay))) {
     const { key: workload, mode } = workloads[pod.workload];
     const move = { workload, replica: pod.replica, from: nodes[pod.from].name };
     if (node === undefined) unplaced.push(move);

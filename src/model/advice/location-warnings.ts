@@ -42,7 +42,7 @@ function gaveWay({ deployment: indexed, replay, options }: CheckContext): Warnin
   return SPREAD_LEVELS.flatMap((level) => {
     const keys = byLevel.get(level)?.map(({ key }) => key);
     if (!keys) return [];
-    const message = `All replicas of ${firstAndMore(keys)} end in one ${level}, because keeping a second would block this request.`;
+    const message = `All replicas of ${firstAndMore(keys)} end in one ${level}, because no second one was found for them.`;
     return planWarning('spread-gave-way', level, message, keys);
   });
 }

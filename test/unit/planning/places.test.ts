@@ -134,6 +134,17 @@ describe('the spread', () => {
     expect(text).toContain('single cloud');
   });
 
+  test.each([
+    ['an unused zone', { location: 'eu-central-1c' }],
+    ['a cloud that it states', { location: 'eu-central-1a', cloud: 'AWS', region: 'EU-Central-1' }],
+  ])('takes no pool in %s for a second cloud under pseudonyms', async (_, place) => {
+    vi.stubEnv('RESTOW_NAMES', file('', 'names.json'));
+    const openable = [{ name: 'aws', count: 2, pricePerHour: 0.05, allocatable: { cpu: 8 }, ...place }];
+    const kept = await plan(file({ snapshot: TWO_CLOUDS, options: { openable } }), '--anonymize');
+    expect(sitesOf(kept).map((sites) => sites.split(',').sort().join())).toEqual(['aws,gcp', 'aws,gcp']);
+    expect(kept.bill.saved).toBe('0.54');
+  });
+
   test('a plan states no level that binds nothing', async () => {
     const workloads = [on('api', 'aws-a aws-b'), on('mail', 'gcp-a gcp-b')];
     expect((await plan(file({ ...TWO_CLOUDS, workloads }))).options).not.toHaveProperty('spreadLevel');
@@ -177,6 +188,30 @@ describe('an explicit order', () => {
     expect(found.unmet).toEqual([]);
     expect(found.placement.map(({ nodes }) => nodes)).toEqual(Array(2).fill({ 'aws-1': 1, 'aws-2': 1 }));
     expect(causesOf(found, 'spread-gave-way')).toEqual(['zone']);
+  });
+
+  const crowded = (...locations: string[]) =>
+    locations.map((location, n) => node(`n${n}`, location, 0.2, { allocatable: { cpu: 4 } }));
+  const sized = (name: string, hosts: string, cpu: number) => on(name, hosts, { requests: { cpu } });
+
+  test.each([
+    ['other pods make room', 'aba', [sized('x', 'n2', 1.9), sized('y', 'n2', 1.9)]],
+    ['a larger pod would take the room', 'abab', [sized('x', 'n0', 2.5), sized('y', 'n2', 1)]],
+    ['only one of two pods can make room', 'abab', [sized('x', 'n1 n2 n3', 2), sized('y', 'n2', 2)]],
+  ])('no level gives way if %s', async (_, zones, others) => {
+    const nodes = crowded(...Array.from(zones, (zone) => `us-east-1${zone}`));
+    const input = file({ nodes, workloads: [on('web', 'n0 n1'), ...others] });
+    for (const goal of ['--drain', '--evacuate']) {
+      const found = await plan(input, goal, 'n0');
+      expect([found.unmet, found.options.spreadExceptions]).toEqual([[], undefined]);
+      expect(found.placement[0]).toMatchObject({ workload: 'default/web', nodes: { n2: 1 } });
+    }
+  });
+
+  test('a level gives way if the pods in the second place cannot move', async () => {
+    const workloads = [on('web', 'n0 n1'), { ...sized('x', 'n2', 3.5), movable: false }];
+    const found = await plan(file({ nodes: crowded('a', 'b', 'a'), workloads }), '--drain', 'n0');
+    expect([found.unmet, found.placement[0].nodes]).toEqual([[], { n1: 2 }]);
   });
 
   const THREE = [...TWO_CLOUDS.nodes, node('azure-a', 'westeurope-1', 0.5)];
