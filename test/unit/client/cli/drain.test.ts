@@ -115,7 +115,7 @@ describe('--evacuate', () => {
       flags: ['--allow-recreate'],
       options: { allowRecreate: true },
     });
-    expect(forPage(report).risks?.[0].message).toMatch(/use the option allowRecreate: true\.$/);
+    expect(forPage(report).risks?.[0].message).toMatch(/use "Allow restarts with downtime"\.$/);
   });
 
   const pinned = deployment('web', ['a'], { annotations: { 'restow.dev/movable': 'false' } });
