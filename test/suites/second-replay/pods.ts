@@ -191,12 +191,21 @@ function gathered(
   { spreadLevel = 'zone', spreadExceptions = [] }: Deployed['options'],
   found: (subject: string) => void,
 ): void {
-  // The drawn nodes state their regions and clouds.
+  // The drawn nodes state their regions and clouds. A new node without a zone joins the one with the most nodes.
+  const placeOf = (field: 'region' | 'cloud') => {
+    const stated = [...nodes.values()].flatMap((node) =>
+      node.billedWhenEmpty === false ? [] : (node[field] ?? []),
+    );
+    const sizeOf = (name: string) => stated.filter((each) => each === name).length;
+    const [largest] = stated.toSorted().sort((a, b) => sizeOf(b) - sizeOf(a));
+    return (name: string) =>
+      nodes.get(name)?.[field] ?? (zoneName(nodes.get(name)) === '' ? largest : undefined);
+  };
   const kinds = {
     nodes: (node: string) => node,
     zones: (node: string) => zoneName(nodes.get(node)),
-    regions: (node: string) => nodes.get(node)?.region,
-    clouds: (node: string) => nodes.get(node)?.cloud,
+    regions: placeOf('region'),
+    clouds: placeOf('cloud'),
   };
   const countOf = (level: string): number => Object.keys(kinds).indexOf(`${level}s`) + 1;
   for (const workload of new Set(happened.map(({ replica }) => replica.workload))) {

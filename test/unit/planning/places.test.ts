@@ -357,3 +357,21 @@ test.each([
     expect((await restow('check', file(lifted), dump)).code).toBe(0);
   }
 });
+
+describe('what nothing places is no cloud of its own', () => {
+  const aws = [node('aws-a', 'eu-central-1a', 0.1), node('aws-b', 'eu-central-1b', 0.1)];
+
+  test('a node', async () => {
+    const snapshot = { nodes: [...aws, node('x', undefined, 0.5)], workloads: [on('web', 'aws-a aws-b x')] };
+    expect(nodesToRemove(await plan(file(snapshot), ...NO_RESERVE))).toEqual(['x']);
+  });
+
+  test('a pool', async () => {
+    const snapshot = {
+      nodes: [...aws, node('gcp-a', 'europe-west3-a', 0.3)],
+      workloads: [on('web', 'aws-a aws-b gcp-a')],
+    };
+    const openable = [{ name: 'new', pricePerHour: 0.05, allocatable: { cpu: 8, memory: '32Gi' }, count: 2 }];
+    expect(sitesOf(await plan(file({ snapshot, options: { openable } }), ...NO_RESERVE))[0]).toContain('gcp');
+  });
+});
