@@ -11,7 +11,7 @@ import type { KubernetesObject, List } from '../api.ts';
 import { binary } from '../build/build.ts';
 import { runClient } from '../client.ts';
 import { isReady, type Pod } from '../pods.ts';
-import { areOwnersSettled, type Customize, until } from '../scene.ts';
+import { areOwnersSettled, type Customize, nodeObject, until } from '../scene.ts';
 import { QUICK_PODS } from '../stages.ts';
 import { HOLDS } from './holds.ts';
 import { MIGRATIONS } from './migration.ts';
@@ -21,12 +21,12 @@ const ZONES = ['east', 'north', 'west'];
 const DAEMONS = ['logs', 'metrics'];
 const indexOf = (name: string) => Number(name.split('-')[1]);
 
-/** Nodes in three zones, and Deployments spread over them until 62 % of the CPU is requested. A third have a budget. */
-function shop(seed: number, size: number): Snapshot {
+/** Nodes in three zones, and Deployments spread over them until a share of the CPU is requested. A third have a budget. */
+function shop(seed: number, size: number, load = 0.62): Snapshot {
   const { int, pick } = random(seed);
   const nodes = Array.from({ length: size }, (_, i) => ({ name: `node-${i}`, zone: i % 3, millis: 0 }));
   const workloads: Snapshot['workloads'] = [];
-  while (nodes.reduce((sum, { millis }) => sum + millis, 0) < 0.62 * 4000 * size) {
+  while (nodes.reduce((sum, { millis }) => sum + millis, 0) < load * 4000 * size) {
     const millis = pick([100, 100, 250, 250, 500, 750]);
     const replicas: Record<string, number> = {};
     for (let left = int(1, 4); left > 0; left--) {
@@ -146,6 +146,33 @@ async function drain(user: Driver, zone: number): Promise<void> {
   await kubectl(user, 'uncordon', name);
 }
 
+/** Deletes the zone's nodes and their pods, and brings the nodes back empty. @returns the pods that stayed Pending meanwhile */
+async function loseZone(user: Driver, { nodes }: Snapshot, zone: string): Promise<number> {
+  const existing = new Set((await user.nodes()).map(({ metadata }) => metadata.name));
+  const lost = nodes.filter(({ name, location }) => location === zone && existing.has(name));
+  const { length } = await appPods(user);
+  for (const { name } of lost) await user.api.delete(`/api/v1/nodes/${name}`);
+  for (const { name } of lost)
+    await kubectl(
+      user,
+      'delete',
+      'pods',
+      `--field-selector=spec.nodeName=${name}`,
+      '--force',
+      '--wait=false',
+    );
+  const missing = async () => length - (await appPods(user)).filter(isReady).length;
+  await until('every pod runs elsewhere', async () => (await missing()) === 0, 45).catch(() => undefined);
+  const pending = await missing();
+  for (const node of lost) await user.api.post('/api/v1/nodes', nodeObject(node));
+  await until('the daemons run again', async () => {
+    const daemons = await user.api.get<List<Pod>>(`${DEFAULT_PODS}?labelSelector=daemon`);
+    return daemons.items.filter(isReady).length === DAEMONS.length * existing.size;
+  });
+  await assertAllReady(user, `the zone ${zone} is back`);
+  return pending;
+}
+
 /** A cluster without a node autoscaler can still be operated after a default plan. Each slow scenario starts from the plan's placement. */
 export function dayAfter(seed: number): Scenario[] {
   const afterPlan = (size: number, what: string, operate: Scenario['play']): Scenario => ({
@@ -155,9 +182,24 @@ export function dayAfter(seed: number): Scenario[] {
     isSlow: size > 9,
     play: (user) => consolidate(user).then(() => operate(user)),
   });
+  const roomy = shop(seed, 12, 0.35);
   return [
     HOLDS,
     ...MIGRATIONS,
+    {
+      name: 'after a plan with zone-loss, each zone is lost in turn',
+      snapshot: roomy,
+      isSlow: true,
+      customize,
+      async play(user) {
+        await consolidate(user, '--reserve', 'zone-loss');
+        const pending: number[] = [];
+        for (const zone of ZONES) pending.push(await loseZone(user, roomy, zone));
+        console.log(`       pods that stayed Pending: ${pending.join(', ')}`);
+        // The scheduler may fill the room in an unfavourable order, and each loss starts from the placement that the last left.
+        assert.ok(Math.max(...pending) <= 2);
+      },
+    },
     afterPlan(9, 'a node drains and all Deployments restart', (user) =>
       drain(user, 0).then(() => restartAll(user)),
     ),

@@ -6,7 +6,7 @@ import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { binary } from '../build/build.ts';
 import type { Cases } from '../cases.ts';
 import { allowDisruption, machine, populate, priceFile, startKarpenter, TYPE_LABEL } from '../karpenter.ts';
-import { install } from '../runs/run.ts';
+import { install, savePlan } from '../runs/run.ts';
 import { nodeObject, until } from '../scene.ts';
 import { startCluster } from '../start.ts';
 import { testNodePoolRequirements } from './node-pools.ts';
@@ -66,6 +66,52 @@ export const NEW_NODES: readonly Scenario[] = [
       );
       await user.assertOn('fresh,fresh');
       assertExit(await user.run(['verify', user.file, ...prices]), 0);
+    },
+  },
+  {
+    name: 'a repair rents empty spares for the loss of a zone, and the run keeps them',
+    snapshot: {
+      nodes: ['a', 'b'].map((name) => ({ ...machine(name, CATALOG[1]), location: `zone-${name}` })),
+      workloads: [{ name: 'web', requests: { cpu: '500m', memory: '128Mi' }, replicas: { a: 3, b: 3 } }],
+    },
+    async play(user) {
+      const { folder, kubeconfig } = user.cluster;
+      const prices = priceFile(user.cluster, CATALOG);
+      await user.settle();
+      const { plan, file } = await savePlan(
+        user.cluster,
+        '--prices',
+        prices,
+        '--catalog',
+        prices,
+        '--reserve',
+        'zone-loss',
+        '--repair',
+      );
+      user.file = file;
+      assert.deepEqual([plan.slots.length, plan.opened?.length], [0, 2]);
+      for (const location of ['zone-a', 'zone-b'])
+        writeFileSync(
+          join(folder, `${location}.json`),
+          JSON.stringify(nodeObject({ ...machine(`spare-${location}`, CATALOG[1]), location })),
+        );
+      const kubectl = `'${binary('kubectl')}' --kubeconfig '${kubeconfig}' --cache-dir '${folder}'`;
+      const open = `${kubectl} create --validate=false -f '${folder}'/$RESTOW_ZONE.json`;
+      assertExit(
+        await user.apply([
+          '--prices',
+          prices,
+          '--open',
+          open,
+          '--emptied',
+          `${kubectl} delete node $RESTOW_NODE`,
+        ]),
+        0,
+        /is Ready as spare-zone-b/,
+      );
+      await awaitTypes(user, 'small,small,small,small');
+      assert.deepEqual(await user.cordoned(), []);
+      assertExit(await user.run(['verify', user.file, '--prices', prices]), 0);
     },
   },
   {

@@ -62,7 +62,10 @@ describe('replica-load', () => {
     ]);
     const nearest = routed(undefined, { a1: 1 }, { a1: 2 }, { reach: 'nearest' });
     expect(overloads(nearest, moves)).toEqual([]);
-    expect(effectsOf(checked(nearest, moves)).warnings).toMatchObject([{ code: 'overloaded-replica' }]);
+    expect(effectsOf(checked(nearest, moves)).warnings).toMatchObject([
+      { code: 'overloaded-replica' },
+      { cause: 'fatal-region-loss' },
+    ]);
   });
 
   test('it binds only a plan that states it, and any other gets a warning', () => {
@@ -70,6 +73,7 @@ describe('replica-load', () => {
     expect(result.violations).toEqual([]);
     expect(effectsOf(result).warnings).toMatchObject([
       { code: 'overloaded-replica', subject: 'default/api' },
+      { cause: 'fatal-region-loss' },
     ]);
   });
 
