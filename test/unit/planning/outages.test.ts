@@ -93,6 +93,14 @@ describe('a reserve for outages', () => {
     expect([made.cost.after, leastRoom(snapshot, made), causesOf(made)]).toEqual(['5', 12, []]);
   });
 
+  test('keeps spares evenly over the zones of a larger cluster', async () => {
+    const snapshot = cluster(40, 1);
+    const made = await plan(snapshot, { ...zoneLoss, workLimit: 300_000 });
+    expect(leastRoom(snapshot, made)).toBeGreaterThanOrEqual(120);
+    // Fifteen nodes in each zone would do.
+    expect(Number(made.cost.after)).toBeLessThanOrEqual(47);
+  });
+
   test("keeps the default's other parts, unless it names one of them", () => {
     const snapshot = { ...cluster(2, 1), defaults: { reserve: { rollouts: true, nodeLoss: true } } };
     expect(withDefaults(snapshot, zoneLoss).reserve).toEqual({
