@@ -20,7 +20,9 @@ async function keepsPlan(route: string): Promise<void> {
     return left.promise;
   });
   try {
-    const body = readFileSync('examples/shop/snapshot.json', 'utf8');
+    // With free traffic, the report has no further step, so it solves one plan.
+    const shop = JSON.parse(readFileSync('examples/shop/snapshot.json', 'utf8'));
+    const body = JSON.stringify({ ...shop, trafficPrices: [] });
     const first = request(url + route, { method: 'POST' }, ({ statusCode }) =>
       solved.reject(new Error(`answered ${statusCode} without storing a plan`)),
     );

@@ -36,6 +36,8 @@ function smallDump() {
     ({ kind, metadata, spec }) =>
       kind !== 'Node' && kind !== 'Pod' && namespaces.has((spec?.claimRef ?? metadata).namespace),
   );
+  // So would owners that count the pods of the other nodes.
+  for (const item of others) if (item.apiVersion === 'apps/v1') item.status = undefined;
   return [...nodes, ...pods, ...others];
 }
 
