@@ -38,8 +38,8 @@ async function attempt(name: string, check: () => Promise<unknown>): Promise<voi
 }
 
 const folder = checkOut(RELEASE_COMMITS[PREVIOUS], scratch);
-const [{ planFrom }, library, { Service }, { Plan }] = await Promise.all(
-  ['client/commands/plan-file', 'client/library', 'client/agent/service', 'src/model/plan'].map(
+const [{ planFrom }, library, { Service }, { readPlan }] = await Promise.all(
+  ['client/commands/plan-file', 'client/library', 'client/agent/service', 'src/model/read-plan'].map(
     (path) => import(join(folder, `${path}.ts`)),
   ),
 );
@@ -64,7 +64,7 @@ for (const { name, body, query } of RELEASE_INPUTS) {
     return plan;
   };
   await attempt(`${PREVIOUS} apply: ${name}`, async () => {
-    Plan.parse(await save());
+    await save();
     planFrom(file);
   });
   await attempt(`${PREVIOUS} stock Python client: ${name}`, () => {
@@ -84,7 +84,7 @@ for (const { name, body, query } of RELEASE_INPUTS) {
     const { id } = await ask('POST', plans, { options });
     await ask('POST', `${plans}/${id}/approve`, {});
     await agent.claim(id, 60);
-    Plan.parse(await agent.plan(id));
+    assert.equal(readPlan(await agent.plan(id)).errors, undefined);
   });
 }
 
