@@ -105,7 +105,11 @@ describe('the committed cluster', async () => {
         moves.map(({ workload, replica, to }) => [`${workload.split('/')[0]}/${replica}`, to]),
       ),
     );
+    const emptied = plan.slots.flatMap((slot) => slot.emptied);
     const moved = objects.items.map((item) => {
+      // A run cordons the nodes that it empties. Otherwise an idle spot pool would keep its last one.
+      if (item.kind === 'Node' && emptied.includes(item.metadata.name))
+        return { ...item, spec: { ...item.spec, unschedulable: true } };
       const to =
         item.kind === 'Pod' ? targets.get(`${item.metadata.namespace}/${item.metadata.name}`) : undefined;
       return to === undefined ? item : { ...item, spec: { ...item.spec, nodeName: to } };
