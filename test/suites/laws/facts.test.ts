@@ -58,6 +58,7 @@ const OF_REQUESTS: Facts[] = [
   },
   { rightSized: true },
   { whatIf: true },
+  { growthPercent: 100 },
 ];
 
 test('a dump, its snapshot, its stored and anonymous forms, and its snapshot without warnings give one report', async () => {
