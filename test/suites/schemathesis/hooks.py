@@ -149,7 +149,7 @@ def plan_in_turn(path):
     name = made("name")
     plans = f"/v1/deployments/{name}/plans"
     plan = ask("POST", plans, {}, Prefer="wait=20")["id"]
-    if "/claims" in path:
+    if "/claims" in path or path.endswith("/terms"):
         ask("POST", f"{plans}/{plan}/approve", {})
     if "/claims/" in path:
         ask("POST", f"{plans}/{plan}/claims", {"seconds": 300})
