@@ -78,7 +78,9 @@ async function assertReplicas(user: Driver, replicas: number): Promise<void> {
 }
 
 async function assertNoRemnants(user: Driver): Promise<void> {
-  const { findings } = JSON.parse((await user.run(['doctor', '-o', 'json'])).stdout);
+  const { stdout, stderr } = await user.run(['doctor', '-o', 'json']);
+  assert.ok(stdout, stderr);
+  const { findings } = JSON.parse(stdout);
   assert.deepEqual(
     findings.filter(
       ({ severity, code }: Record<string, string>) => severity === 'error' || code === 'remnants',
