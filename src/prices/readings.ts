@@ -1,5 +1,7 @@
 /** Chooses among the readings of a price table by what its machines usually cost. */
+
 import { builtInType } from '../kubernetes/machines/built-in.ts';
+import { folded } from '../kubernetes/machines/names.ts';
 import { timesUsual, usualPrice } from '../model/bill/usual-price.ts';
 import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
 import type { PriceBook, Reading } from './format.ts';
@@ -58,9 +60,8 @@ function fittingShare(
   machines: readonly Machine[],
   currency: string,
 ): number {
-  const key = (instanceType = ''): string => instanceType.trim().toLowerCase();
   const byName = new Map(machines.map((machine) => [machine.name, machine]));
-  const byType = new Map(machines.map((machine) => [key(machine.instanceType), machine]));
+  const byType = new Map(machines.map((machine) => [folded(machine.instanceType ?? ''), machine]));
   const fits = (
     price: string | number | undefined,
     { instanceType, size = {} }: Partial<Machine> = {},
@@ -73,7 +74,7 @@ function fittingShare(
   const judged = [
     ...Object.entries(nodePrices).flatMap(([name, price]) => fits(price, byName.get(name))),
     ...prices.flatMap(({ instanceType, pricePerHour, cpu, memory, gpu }) =>
-      fits(pricePerHour, byType.get(key(instanceType)) ?? { instanceType, size: { cpu, memory, gpu } }),
+      fits(pricePerHour, byType.get(folded(instanceType)) ?? { instanceType, size: { cpu, memory, gpu } }),
     ),
   ];
   return judged.filter(Boolean).length / (judged.length || 1);
