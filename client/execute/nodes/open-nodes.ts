@@ -30,6 +30,8 @@ import { shield } from './shield.ts';
 const POLL_MS = 1_000;
 /** A new node may report a fault until its drivers are up. It gets at least this long, then the repair judges it. */
 const LEAST_GRACE_MS = 120_000;
+/** The API server's times have whole seconds, and its instances' clocks may differ. */
+const CLOCK_TOLERANCE_MS = 3_000;
 /** Taints that a node has until it has fully started. */
 const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailable$/;
 
@@ -48,12 +50,18 @@ export async function openNodes(context: RunContext, targets: readonly string[])
   if (waiting.size === 0 || isRollback) return false;
   const names = () => [...waiting].map(({ name }) => name).join(', ');
   say(`Provisioning ${names()}`);
-  if (added.length > 0)
+  if (added.length > 0) {
+    const requestedAt = kube.now;
+    // While an earlier request is open, a recent node may be its answer.
+    const predating =
+      waiting.size > added.length ? journal.progress.predating : await recentNodes(context, requestedAt);
     await journal.write({
       opened: { ...opened, ...Object.fromEntries(added.map(({ name }) => [name, ''])) },
-      requestedAt: kube.now,
+      requestedAt,
+      predating,
       openClaims: undefined,
     });
+  }
   await requestNodes(context, [...waiting]);
   const faultySince = new Map<PlannedNode, number>();
   for (const end = performance.now() + timeouts.ready; waiting.size > 0; await sleep(POLL_MS)) {
@@ -68,6 +76,17 @@ export async function openNodes(context: RunContext, targets: readonly string[])
   }
   CommandLog.find(journal.progress.openClaims ?? '')?.end();
   return true;
+}
+
+function isCreatedSince(time: number, { metadata }: Node): boolean {
+  return Date.parse(metadata?.creationTimestamp ?? '') + CLOCK_TOLERANCE_MS > time;
+}
+
+/** The nodes that a guess would take for new ones. A NodeClaim names its node, so Karpenter needs no guess. */
+async function recentNodes({ kube, journal }: RunContext, time: number): Promise<string[] | undefined> {
+  if (journal.runSpec.runPolicy?.open === 'karpenter') return undefined;
+  const nodes = await listAll(kube, 'Node');
+  return nodes.filter((node) => isCreatedSince(time, node)).map(({ metadata }) => metadata?.name ?? '');
 }
 
 /**
@@ -189,7 +208,7 @@ export async function findOpened(
   planned: PlannedNode,
 ): Promise<{ node: Node | undefined; isGuess: boolean }> {
   const { kube, journal } = context;
-  const { opened = {}, guessed = [], requestedAt = 0, openClaims = '' } = journal.progress;
+  const { opened = {}, guessed = [], requestedAt = 0, predating = [], openClaims = '' } = journal.progress;
   const recorded = opened[planned.name];
   if (recorded) return { node: await getNode(kube, recorded), isGuess: guessed.includes(recorded) };
   if (journal.runSpec.runPolicy?.open === 'karpenter') {
@@ -200,7 +219,7 @@ export async function findOpened(
     ({ metadata }) => !Object.values(opened).includes(metadata?.name ?? ''),
   );
   const fresh = unclaimed.filter(
-    ({ metadata }) => Date.parse(metadata?.creationTimestamp ?? '') + 3000 > requestedAt,
+    (node) => isCreatedSince(requestedAt, node) && !predating.includes(node.metadata?.name ?? ''),
   );
   const named =
     nodeNamed(fresh, CommandLog.find(openClaims)?.lastLine(planned.name) ?? '') ??

@@ -86,6 +86,18 @@ const NEW_NODES: readonly Story[] = [
       assert.match(questions.join(), /^Remove the run's new nodes n from/);
     },
   ),
+  growing('a node that joined just before the request is not taken for the new one', async (scene, cloud) => {
+    // This attempt tells the cloud which type to add.
+    await scene.apply('--open', OPEN.failing, '--emptied', REMOVE);
+    await scene.run(abort, '--yes');
+    const stranger = cloud.addStranger();
+    await scene.site.wait(5);
+    // The run requests its node within a minute, so by the clock this one is not older.
+    const creationTimestamp = new Date(Date.now() + 60_000).toISOString();
+    scene.site.edit(stranger, { metadata: { creationTimestamp } });
+    assert.equal(await scene.apply('--open', OPEN.silent, '--emptied', REMOVE), 0);
+    scene.assertSaid(/is Ready as o/);
+  }),
   growing('a node that was recognized by its type, and never used, stays', async (scene, cloud) => {
     const client = new Client(
       scene.site,
