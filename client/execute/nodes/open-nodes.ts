@@ -50,18 +50,7 @@ export async function openNodes(context: RunContext, targets: readonly string[])
   if (waiting.size === 0 || isRollback) return false;
   const names = () => [...waiting].map(({ name }) => name).join(', ');
   say(`Provisioning ${names()}`);
-  if (added.length > 0) {
-    const requestedAt = kube.now;
-    // While an earlier request is open, a recent node may be its answer.
-    const predating =
-      waiting.size > added.length ? journal.progress.predating : await recentNodes(context, requestedAt);
-    await journal.write({
-      opened: { ...opened, ...Object.fromEntries(added.map(({ name }) => [name, ''])) },
-      requestedAt,
-      predating,
-      openClaims: undefined,
-    });
-  }
+  if (added.length > 0) await recordRequest(context, added);
   await requestNodes(context, [...waiting]);
   const faultySince = new Map<PlannedNode, number>();
   for (const end = performance.now() + timeouts.ready; waiting.size > 0; await sleep(POLL_MS)) {
@@ -82,11 +71,20 @@ function isCreatedSince(time: number, { metadata }: Node): boolean {
   return Date.parse(metadata?.creationTimestamp ?? '') + CLOCK_TOLERANCE_MS > time;
 }
 
-/** The nodes that a guess would take for new ones. A NodeClaim names its node, so Karpenter needs no guess. */
-async function recentNodes({ kube, journal }: RunContext, time: number): Promise<string[] | undefined> {
-  if (journal.runSpec.runPolicy?.open === 'karpenter') return undefined;
-  const nodes = await listAll(kube, 'Node');
-  return nodes.filter((node) => isCreatedSince(time, node)).map(({ metadata }) => metadata?.name ?? '');
+/** Journals the request before it is sent, with the nodes that a guess would mistake for its answer. */
+async function recordRequest({ kube, journal }: RunContext, added: readonly PlannedNode[]): Promise<void> {
+  const { opened = {}, predating } = journal.progress;
+  const requestedAt = kube.now;
+  // A NodeClaim names its node. While an earlier request is open, a recent node may be its answer.
+  const needsList = journal.runSpec.runPolicy?.open !== 'karpenter' && !Object.values(opened).includes('');
+  const recent =
+    needsList && (await listAll(kube, 'Node')).filter((node) => isCreatedSince(requestedAt, node));
+  await journal.write({
+    opened: { ...opened, ...Object.fromEntries(added.map(({ name }) => [name, ''])) },
+    requestedAt,
+    predating: recent ? recent.map(({ metadata }) => metadata?.name ?? '') : predating,
+    openClaims: undefined,
+  });
 }
 
 /**
