@@ -42,7 +42,7 @@ const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailab
  * @throws Paused
  */
 export async function openNodes(context: RunContext, targets: readonly string[]): Promise<boolean> {
-  const { kube, journal, lease, patience: timeouts, say } = context;
+  const { journal, lease, patience: timeouts, say } = context;
   const { opened = {}, isBack: isRollback } = journal.progress;
   const planned = approvalOf(journal.runSpec).open ?? [];
   const added = planned.filter(({ name }) => opened[name] === undefined && targets.includes(name));
