@@ -2,8 +2,10 @@
  * `npm run bench -- advice [FIRST_SEED] [COUNT]`: follows every option that a first screen advises, on inputs with mixed
  * features. Each line shows the option, and whether the plan does what the report said.
  */
+
 import { report as reportOf } from '../client/library.ts';
 import { screenAdvice, screenTop } from '../client/terminal/first-screen.ts';
+import { stepsTable } from '../client/terminal/steps-table.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
 import { tightPacking } from '../src/planning/report/advice.ts';
@@ -90,7 +92,7 @@ for (let seed = first; seed < first + count; seed++) {
   const { snapshot, options } = mixedFeatures(seed);
   const report = await reportOf(snapshot, { ...options, ...SEARCH });
   const top = screenTop(report, 80).map(({ text }) => text);
-  const screen = [...top, ...screenAdvice(report, 80)].join('\n');
+  const screen = [...top, ...stepsTable(report, 80), ...screenAdvice(report, 80)].join('\n');
   for (const flag of new Set(screen.match(/--[a-z-]+/g))) {
     const advice = adviceOf(report).find((each) => each.flag === flag);
     const after = advice && (await reportOf(snapshot, { ...options, ...SEARCH, ...advice.options }));

@@ -153,11 +153,13 @@ const rows = [
   row('KRR, first fit', firstFit(krrRequest, false), changedByKrr),
   row('KRR, first fit decreasing', firstFit(krrRequest, true), changedByKrr),
 ];
+/** Only a step that is named has its plan. */
+const UP_TO_RIGHT_SIZE = ['instance-types', 'replicated-restarts', 'restarts', 'right-size'] as const;
 for (const [method, options] of [
   ['Restow', {}],
   ['Restow, --reserve none', { reserve: 'none' }],
 ] as const) {
-  const { steps, plan } = await report(objectsOf(start), options);
+  const { steps, plan } = await report(objectsOf(start), { ...options, steps: [...UP_TO_RIGHT_SIZE] });
   const step = steps.find(({ id }) => id === 'right-size');
   rows.push(row(method, after(start, step?.plan ?? plan), step?.changes?.length ?? 0, step?.monthlyCost));
 }

@@ -139,7 +139,8 @@ function reportIn(document: JsonRecord, plan: Plan): Report | undefined {
 
 async function snapshotFor({ options }: Plan, values: Values, terminal: Terminal): Promise<Snapshot> {
   const source = { ...values, holdLocations: options.holdLocations };
-  const { snapshot } = await seenForPlanning(source, terminal, { options });
+  // No step is shown, so no offers are built.
+  const { snapshot } = await seenForPlanning(source, terminal, { options }, { deferOffers: () => undefined });
   const request = readPlanRequest({ snapshot, options });
   if ('errors' in request) throw misfit(values, invalidRequest(request).message);
   return request.snapshot;

@@ -45,3 +45,8 @@ export function shellCommand(words: readonly string[], width: number): string {
 export function warner(terminal: Terminal): (text: string) => void {
   return (text) => terminal.say(labelled('Warning:', text, widthOf(terminal), 9));
 }
+
+/** The lines of a text, indented by the width of its label. */
+export function wrapped(text: string, width: number, label = ''): string[] {
+  return labelled(label, text, width, label.length).split('\n');
+}

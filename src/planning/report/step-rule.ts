@@ -18,6 +18,8 @@ export interface StepRule {
   isUsed?(request: PlanRequest, plan: Plan): boolean;
   /** Whether the step's risk and requirement hold for a plan, which may be that of another step. Default: `isUsed`. */
   appliesTo?(request: PlanRequest, plan: Plan): boolean;
+  /** Whether it permits downtime or the loss of data, which a small saving is not worth. */
+  readonly isHarmful?: true;
   /** Whether later steps do without its options if it saves nothing. */
   readonly isPassedOnOnlyIfUsed?: true;
   /** The change that is needed before `apply` can run the plan. */

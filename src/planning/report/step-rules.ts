@@ -33,6 +33,7 @@ export const STEPS: readonly StepRule[] = [
   {
     id: 'replicated-restarts',
     title: 'Restart replicated workloads',
+    isHarmful: true,
     isListed: ({ snapshot }) => restartGroups(snapshot).size > 0,
     options: ({ snapshot }) => ({ restarts: restartsFor(snapshot.workloads) }),
     isUsed: (_, { downtime }) => downtime > 0,
@@ -43,6 +44,7 @@ export const STEPS: readonly StepRule[] = [
   {
     id: 'restarts',
     title: 'Allow restarts',
+    isHarmful: true,
     options: ({ snapshot }) => ({
       allowRecreate: true,
       ...(snapshot.alternatives?.restartable &&

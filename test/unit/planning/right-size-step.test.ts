@@ -42,7 +42,7 @@ test('the plan holds with the listed changes alone, and the largest is first', a
     sized(name, [name], cpus[i]),
     history(`${name}-0`, { cpuP95: '1' }),
   ]);
-  const step = await stepOf(objects);
+  const [, step] = (await report(objects, { reserve: 'none', steps: ['right-size'] })).steps;
   expect(step).toMatchObject({ monthlyCost: '1460', gap: '0' });
   expect(step?.changes?.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'd', 'e']);
   const { snapshot } = toSnapshot(objects);

@@ -77,7 +77,9 @@ test("a step's options make it the plan, and prices come as text, rows or a form
   );
   const planned = await reportOf(post(request, `?${query}`));
   expect(planned.headline).toBe('Save 2,190 USD a month (75 %): 2 → 1 node, 1 move, 1 replica with downtime');
-  expect(planned.plan.slots).toEqual(step?.plan?.slots);
+  expect(step?.plan).toBeUndefined();
+  const { steps: named } = await reportOf(post(request, '?steps=restarts'));
+  expect(named[1].plan?.slots).toEqual(planned.plan.slots);
 
   const rows = [
     { instanceType: 'dear', pricePerHour: 3 },
