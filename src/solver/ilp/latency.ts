@@ -102,6 +102,25 @@ export function isSplit(problem: Problem, call: number): boolean {
   return !callers.every((g) => callees.every((h) => keeps(g, h)));
 }
 
+/**
+ * Tests whether two workloads may end in two locations, as far as their calls with reach `all` say. A call that is
+ * over its limit at the start rules nothing out.
+ */
+export function endReach(problem: Problem): (one: number, other: number) => Allows {
+  const { callFrom, callTo, callLimit, callNearest } = problem;
+  const callsOf = Map.groupBy(callFrom.keys(), (call) => `${callFrom[call]} ${callTo[call]}`);
+  const limitOf = (from: number, to: number): number[] =>
+    (callsOf.get(`${from} ${to}`) ?? [])
+      .filter((call) => !callNearest[call] && !isSplit(problem, call))
+      .map((call) => callLimit[call]);
+  return (one, other) => {
+    const [there, back] = [limitOf(one, other), limitOf(other, one)];
+    return (g, h) =>
+      there.every((limit) => within(problem, g, h, limit)) &&
+      back.every((limit) => within(problem, h, g, limit));
+  };
+}
+
 /** For reach `all`: the locations where a caller and a callee of these classes may be at the same time. */
 export function allowsAll(
   problem: Problem,
