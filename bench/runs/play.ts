@@ -29,7 +29,7 @@ const LONGEST_RUN_MIN = 300;
 /** The minutes after which the removed nodes are counted. The agent is watched until the last. */
 const MARKS = [15, 30, 60, 120];
 /** The agent's work is done once a run ends with this share of the nodes removed. */
-const ENOUGH = 0.9;
+const ENOUGH = 0.95;
 
 interface Shape {
   readonly nodes: number;

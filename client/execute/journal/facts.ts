@@ -1,60 +1,51 @@
 /**
- * The usage and latencies of a large cluster exceed one ConfigMap, so they go into further ones. These are written
- * before the journal and deleted after it. Their names are fixed, so a later run replaces what a crash has left.
+ * The usage and latencies of a large cluster never change during a run, and only repairs need them. So they have parts
+ * of their own, which are written once and read on demand.
  */
+import type { OwnerReference } from 'kubernetes-types/meta/v1';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { Failure } from '../../terminal/failure.ts';
-import { NAMESPACE } from '../objects/names.ts';
 import { compress, decompress } from './compression.ts';
+import { countParts, createParts, deleteParts, type Parts, readParts } from './parts.ts';
 import type { RunSpec } from './records.ts';
 
 type Facts = Pick<RunSpec, 'network' | 'rules' | 'witnesses'>;
 
-const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
-/** In characters. Smaller facts stay in the journal, which every repair rewrites. */
+const NAME = 'restow-run-facts';
+/** In characters. Smaller facts stay with the plan, which every repair rewrites. */
 const MOST_INLINE = 32 * 1024;
-const PART_LENGTH = 900 * 1024;
 
-const partName = (index: number): string => `restow-run-facts-${index}`;
-
-/** Empty if the facts fit into the journal. */
-export function factPartsOf({ network = {}, rules, witnesses }: Facts): string[] {
-  const text = compress({ network, rules, witnesses });
-  const length = text.length > MOST_INLINE ? Math.ceil(text.length / PART_LENGTH) : 0;
-  return Array.from({ length }, (_, i) => text.slice(i * PART_LENGTH, (i + 1) * PART_LENGTH));
+export function factPartsOf({ factParts = 0 }: Pick<RunSpec, 'factParts'>): Parts {
+  return { name: NAME, count: factParts };
 }
 
 export function withoutFacts({ network, rules, witnesses, ...rest }: RunSpec): RunSpec {
   return rest;
 }
 
-export async function writeFacts(kube: Kube, parts: readonly string[]): Promise<void> {
-  for (const [index, facts] of parts.entries()) {
-    const name = partName(index);
-    const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { facts } };
-    if (!(await kube.create(PATH, object).catch(throwUnless(409))))
-      await kube.patch(`${PATH}/${name}`, [{ op: 'add', path: '/data', value: { facts } }]);
-  }
+/** The caller holds the lease, and no run exists. @returns the plan, which names the parts if it has any */
+export async function storeFacts(
+  kube: Kube,
+  runSpec: RunSpec,
+  owner: OwnerReference | undefined,
+): Promise<RunSpec> {
+  const { network = {}, rules, witnesses } = runSpec;
+  const text = compress({ network, rules, witnesses });
+  if (text.length <= MOST_INLINE) return runSpec;
+  const stored = { ...runSpec, factParts: countParts(text) };
+  // The names are fixed, and a crash may have left the parts of another plan.
+  await deleteParts(kube, factPartsOf(stored));
+  await createParts(kube, factPartsOf(stored), text, owner, 'facts').catch(
+    kube.isDryRun ? throwUnless(409) : undefined,
+  );
+  return stored;
 }
 
 /** @throws Failure if a part is gone, because the run could then break its rules */
-export async function readFacts(kube: Kube, count: number): Promise<Facts> {
-  let text = '';
-  for (let index = 0; index < count; index++) {
-    const part = await kube
-      .get<{ data: { facts: string } }>(`${PATH}/${partName(index)}`)
-      .catch(throwUnless(404));
-    if (!part)
-      throw new Failure(
-        `the ConfigMap ${partName(index)} with the run's rules is gone; roll the run back or abort it`,
-      );
-    text += part.data.facts;
-  }
+export async function readFacts(kube: Kube, runSpec: RunSpec): Promise<Facts> {
+  const text = await readParts(kube, factPartsOf(runSpec));
+  if (text === undefined)
+    throw new Failure(`a ConfigMap ${NAME}-N with the run's rules is gone; roll the run back or abort it`);
   return decompress(text);
-}
-
-export async function deleteFacts(kube: Kube, count: number): Promise<void> {
-  for (let index = 0; index < count; index++)
-    await kube.delete(`${PATH}/${partName(index)}`).catch(throwUnless(404));
 }

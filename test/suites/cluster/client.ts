@@ -1,5 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -66,6 +66,17 @@ export async function runClient(kubeconfig: string, ...args: string[]): Promise<
   throw new Error(
     `kubectl restow ${args.join(' ')} ended with ${code}\n${`${stdout}${stderr}`.slice(-4000)}`,
   );
+}
+
+/** The same client with no room in its journal, so that the plan and the batches of a small scene go into parts. */
+export function programWithParts(): string {
+  const folder = join(dirname(PROGRAM), '../with-parts');
+  const limit = /(?<=INLINE_VALUE_LENGTH = )[^;]+/;
+  cpSync(dirname(PROGRAM), folder, { recursive: true });
+  const file = globSync(join(folder, '*.mjs')).find((each) => limit.test(readFileSync(each, 'utf8')));
+  if (file === undefined) throw new Error('the bundle lacks the limit of a value in the journal');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(limit, '0'));
+  return join(folder, 'kubectl-restow.mjs');
 }
 
 function bundled(): string {

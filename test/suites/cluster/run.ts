@@ -57,7 +57,7 @@ import { testKubeconfigs } from './kubeconfigs.ts';
 import { testLarge } from './large.ts';
 import { testBetween } from './runs/between.ts';
 import { testExample } from './runs/example.ts';
-import { testEvictionKills, testKills } from './runs/kills.ts';
+import { testEvictionKills, testKills, testPartKills } from './runs/kills.ts';
 import { testKubectl } from './runs/kubectl.ts';
 import { testTrouble } from './runs/trouble/all.ts';
 import { testWays } from './runs/ways.ts';
@@ -89,6 +89,10 @@ const PARTS = new Map<string, () => Promise<void>>([
   [
     'evict-kills',
     () => testEvictionKills(cases, seed, isFull ? 1 : Number(values.kills) / 200, widthOf('evict-kills')),
+  ],
+  [
+    'part-kills',
+    () => testPartKills(cases, seed, isFull ? 1 : Number(values.kills) / 100, widthOf('part-kills')),
   ],
   [
     'evict-churn',

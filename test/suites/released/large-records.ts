@@ -1,4 +1,4 @@
-/** A ledger above 1 MiB and a full journal pass to a release and back, as in a Helm rollback and the next upgrade. */
+/** Records of a large cluster pass from a release to today's code. That release leaves a record in parts alone. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { Ledger } from '../../../client/agent/ledger.ts';
@@ -7,36 +7,49 @@ import { orderOf, runSpecWith, workloadKeys } from '../../unit/client/large-reco
 import { MemoryKube } from '../../unit/client/memory-kube.ts';
 
 const HOUR_MS = 3_600_000;
+const START = { run: 'run', epoch: 9, slot: 0 };
 
-export async function sharesLargeLedger(checkout: string): Promise<void> {
+export async function opensLargeLedger(checkout: string): Promise<void> {
   const [{ kube }, order] = [new MemoryKube(), orderOf(4500)];
   const today = new Ledger(kube);
   const released: Ledger = new (await import(join(checkout, 'client/agent/ledger.ts'))).Ledger(kube);
-  await today.begin(order, 8700);
-  await today.coolDown(workloadKeys(22_000), HOUR_MS);
-  assert.deepEqual([(await released.order())?.run, await released.movedToday()], ['run', 8700]);
-  await released.coolDown(['shop/web'], HOUR_MS);
-  await released.settle('run', 'applied');
-  assert.deepEqual(await today.order(), { ...order, result: 'applied' });
-  await released.end('applied');
-  const { movedAt = {}, last } = await today.history();
+  await released.begin(order, 8700);
+  await released.coolDown(workloadKeys(22_000), HOUR_MS);
+  await today.settle('run', 'applied');
+  await assert.rejects(released.coolDown(['shop/web'], HOUR_MS));
+  const { movedAt = {} } = await today.history();
   assert.deepEqual(
-    [await today.order(), Object.keys(movedAt).length, last?.result],
-    [undefined, 22_001, 'applied'],
+    [await today.order(), Object.keys(movedAt).length, await today.movedToday()],
+    [{ ...order, result: 'applied' }, 22_000, 8700],
   );
 }
 
-export async function sharesFullJournal(checkout: string): Promise<void> {
-  const store = new MemoryKube();
+export async function continuesFullJournal(checkout: string): Promise<void> {
+  const [store, runSpec] = [new MemoryKube(), runSpecWith(15_000)];
   const released: typeof Journal = (await import(join(checkout, 'client/execute/journal/journal.ts')))
     .Journal;
   let limit: number | undefined;
   store.configMapLimit = (_, bytes) => (limit ??= bytes);
-  await released.begin(store.kube, runSpecWith(4), { run: 'run', epoch: 9, slot: 0 });
-  await (await Journal.read(store.kube))?.write({ epoch: 10, paused: 'a reason for which there is no room' });
-  const journal = await released.read(store.kube);
-  assert.equal(journal?.progress.paused, 'the journal is full');
-  await journal.write({ epoch: 11 });
-  await journal.end();
-  assert.equal(await Journal.read(store.kube), undefined);
+  await released.begin(store.kube, runSpec, START);
+  await (await Journal.read(store.kube))?.write({
+    epoch: 10,
+    paused: 'a reason for which there was no room',
+  });
+  const journal = await Journal.read(store.kube);
+  assert.deepEqual([journal?.progress.epoch, journal?.runSpec], [10, runSpec]);
+  await journal?.end();
+  assert.deepEqual(store.all('configmaps'), []);
+}
+
+export async function leavesPartsAlone(checkout: string): Promise<void> {
+  const store = new MemoryKube();
+  const { cleanUpAbandoned } = await import(join(checkout, 'client/agent/abandoned-run.ts'));
+  await Journal.begin(store.kube, runSpecWith(15_000), START);
+  const methods = new Set<string>();
+  store.intercept = (method) => methods.add(method);
+  await assert.rejects(
+    cleanUpAbandoned(store.kube, { connection: {}, after: 0 }, assert.fail),
+    /header check/,
+  );
+  assert.deepEqual([...methods], ['GET']);
 }

@@ -13,7 +13,7 @@ import { claimsOutdatedMoves, getsNoOutdatedMoves } from './approvals.ts';
 import { bundledCommand } from './bundled-command.ts';
 import { checkOut } from './checkout.ts';
 import { ask, RELEASE_INPUTS } from './inputs.ts';
-import { sharesFullJournal, sharesLargeLedger } from './large-records.ts';
+import { continuesFullJournal, leavesPartsAlone, opensLargeLedger } from './large-records.ts';
 import { PREVIOUS, RELEASE_COMMITS } from './releases.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'restow-clients-'));
@@ -124,8 +124,9 @@ await attempt(`${PREVIOUS} command`, async () =>
 await attempt(`${PREVIOUS} agent: it claims outdated moves`, () =>
   claimsOutdatedMoves(server.url, 'repairs', Service),
 );
-await attempt(`${PREVIOUS} agent: a ledger above 1 MiB passes both ways`, () => sharesLargeLedger(folder));
-await attempt(`${PREVIOUS} client: a full journal passes both ways`, () => sharesFullJournal(folder));
+await attempt(`${PREVIOUS} agent: a ledger above 1 MiB opens`, () => opensLargeLedger(folder));
+await attempt(`${PREVIOUS} client: a full journal goes on in parts`, () => continuesFullJournal(folder));
+await attempt(`${PREVIOUS} sweeper: it leaves a run in parts alone`, () => leavesPartsAlone(folder));
 await server.stop();
 console.log(`${tally.passed} passed, ${tally.failed} failed`);
 if (tally.failed > 0) process.exitCode = 1;

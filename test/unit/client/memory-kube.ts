@@ -62,7 +62,12 @@ export class MemoryKube {
       this.intercept(method, `${path.replace('?dryRun=All', '')}?dryRun=All`);
       return body;
     };
-    return { get: (path: string) => this.get(path), create: write('POST'), patch: write('PATCH') } as Kube;
+    return {
+      get: (path: string) => this.get(path),
+      create: write('POST'),
+      patch: write('PATCH'),
+      delete: write('DELETE'),
+    } as Kube;
   }
 
   all<T = Stored>(plural: string): T[] {
@@ -93,6 +98,10 @@ export class MemoryKube {
       ...known,
       metadata: { ...known?.metadata, resourceVersion: String(++this.#version) },
     });
+    // Kubernetes' garbage collector does this a moment later.
+    for (const part of plural === 'configmaps' || plural === 'leases' ? this.all('configmaps') : [])
+      if (part.metadata?.ownerReferences?.some(({ uid }) => uid === known?.metadata?.uid))
+        this.remove(part, 'configmaps');
   }
 
   async *watch(path: string, from: string, signal: AbortSignal): AsyncGenerator<WatchEvent> {

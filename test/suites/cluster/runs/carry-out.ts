@@ -1,5 +1,5 @@
 import type { Plan } from '../../../../src/model/plan.ts';
-import { startClient } from '../client.ts';
+import { PROGRAM, startClient } from '../client.ts';
 import { type Death, Proxy } from '../proxy.ts';
 import type { Cluster } from '../start.ts';
 import { savePlan } from './run.ts';
@@ -44,10 +44,11 @@ export async function carryOut(
   cluster: Cluster,
   command: readonly string[],
   death?: Death,
+  program: string = PROGRAM,
 ): Promise<CarriedOut> {
   const proxy = new Proxy(cluster.accessOf('restricted'), death, () => client?.process.kill('SIGKILL'));
   const address = await proxy.start();
-  const client = startClient(cluster.kubeconfigOf('restricted', address), command);
+  const client = startClient(cluster.kubeconfigOf('restricted', address), command, undefined, [program]);
   const { code, stderr } = await client.ended;
   proxy.stop();
   if (code && !stderr.includes('no run in progress'))
@@ -59,8 +60,11 @@ export async function carryOut(
 }
 
 /** The writes of an undisturbed run, in order. */
-export async function writesOf(...run: Parameters<typeof runWith>): Promise<readonly string[]> {
+export async function writesOf(
+  program: string | undefined,
+  ...run: Parameters<typeof runWith>
+): Promise<readonly string[]> {
   const [cluster] = run;
   const { apply } = await runWith(...run);
-  return (await carryOut(cluster, apply)).writes;
+  return (await carryOut(cluster, apply, undefined, program)).writes;
 }

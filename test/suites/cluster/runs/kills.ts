@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { random } from '../../../generate/random.ts';
+import type { Api, KubernetesObject, List } from '../api.ts';
 import { Bed } from '../bed.ts';
 import type { Cases } from '../cases.ts';
+import { programWithParts } from '../client.ts';
 import type { Death } from '../proxy.ts';
 import type { Customize } from '../scene.ts';
+import { until } from '../scene.ts';
 import { WITHOUT_POLICIES } from '../start.ts';
 import { abandon } from './abandon.ts';
 import { carryOut, type Ending, runWith, writesOf } from './carry-out.ts';
@@ -26,6 +29,10 @@ interface Variant {
   readonly restarts?: readonly string[];
   /** The flags of `apply`. */
   readonly flags?: readonly string[];
+  /** Replaces the client. */
+  readonly program?: string;
+  /** Selects the writes at which the client is killed. Default: all. */
+  readonly killsAt?: RegExp;
 }
 
 const ENDINGS: readonly Ending[] = ['resume', 'rollback'];
@@ -79,6 +86,28 @@ export async function testEvictionKills(
   }
 }
 
+/** Like `testKills`, at the writes of a journal whose plan and batches lie in parts. */
+export async function testPartKills(cases: Cases, seed: number, share: number, width: number): Promise<void> {
+  const beds = Array.from({ length: width }, () => new Bed());
+  const variant = {
+    title: 'apply with parts',
+    scene: UNTIDY_KINDS,
+    flags: ['--adopt'],
+    program: programWithParts(),
+    killsAt: /^POST .*\/configmaps$|\/restow-run-\w+-\d+$|^DELETE .*configmaps/,
+  };
+  try {
+    const writes = await killAtWrites(cases, beds, variant, seed, share);
+    await cases.run('the run with parts gives them an owner, and deletes them', async () => {
+      const methods = writes.flatMap((write) => /^(\w+) .*\/restow-run-/.exec(write)?.[1] ?? []);
+      assert.deepEqual(new Set(methods), new Set(['PATCH', 'DELETE']));
+      return [];
+    });
+  } finally {
+    await Promise.all(beds.map((bed) => bed.stop()));
+  }
+}
+
 /** @returns the writes of an undisturbed run */
 async function killAtWrites(
   cases: Cases,
@@ -87,10 +116,15 @@ async function killAtWrites(
   seed: number,
   share: number,
 ): Promise<readonly string[]> {
-  const { title, scene, customize, flags, restarts } = variant;
-  const writes = await beds[0].play(scene, (cluster) => writesOf(cluster, flags, restarts), customize);
+  const { title, scene, customize, flags, restarts, program, killsAt = /./ } = variant;
+  const writes = await beds[0].play(
+    scene,
+    (cluster) => writesOf(program, cluster, flags, restarts),
+    customize,
+  );
   console.log(`       ${title} writes ${writes.length} times`);
-  const open = storiesOf(writes.length, seed, share).values();
+  const points = writes.flatMap((write, i) => (killsAt.test(write) ? i + 1 : []));
+  const open = storiesOf(points, writes.length, seed, share).values();
   await Promise.all(
     beds.map(async (bed) => {
       for (const story of open) await play(cases, bed, variant, story);
@@ -99,9 +133,9 @@ async function killAtWrites(
   return writes;
 }
 
-function storiesOf(writes: number, seed: number, share: number): CrashScenario[] {
+function storiesOf(points: readonly number[], writes: number, seed: number, share: number): CrashScenario[] {
   const { shuffled, int, pick } = random(seed);
-  const all = Array.from({ length: writes }, (_, i) => i + 1).flatMap((write): Death[] => [
+  const all = points.flatMap((write): Death[] => [
     { write, when: 'before' },
     { write, when: 'after' },
   ]);
@@ -121,7 +155,7 @@ function storiesOf(writes: number, seed: number, share: number): CrashScenario[]
 async function play(
   cases: Cases,
   bed: Bed,
-  { title, scene, customize, flags, restarts }: Variant,
+  { title, scene, customize, flags, restarts, program }: Variant,
   { deaths, ending }: CrashScenario,
 ): Promise<void> {
   const told = deaths.map(({ when, write }, i) => `${i === 0 ? title : ending} dies ${when} write ${write}`);
@@ -136,12 +170,18 @@ async function play(
         return judged(cluster, promised, async () => {
           const commands = [apply, ...deaths.map(() => [ending, '--take-over'])];
           for (const [i, command] of commands.entries()) {
-            const { hasEnded } = await carryOut(cluster, command, deaths[i]);
+            const { hasEnded } = await carryOut(cluster, command, deaths[i], program);
             if (hasEnded) promised.end = command[0] === 'rollback' ? 'start' : 'planned';
           }
+          if (program) await until('Kubernetes has deleted the last parts', () => hasNoPart(cluster.api));
         });
       },
       customize,
     ),
   );
+}
+
+async function hasNoPart(api: Api): Promise<boolean> {
+  const { items } = await api.get<List<KubernetesObject>>('/api/v1/namespaces/restow-system/configmaps');
+  return !items.some(({ metadata }) => metadata.name.startsWith('restow-run-'));
 }

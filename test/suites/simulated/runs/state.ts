@@ -1,6 +1,8 @@
 /** Reads the state of a modelled cluster from its pods and nodes. */
+
 import { gunzipSync } from 'node:zlib';
 import type { ConfigMap, Pod } from 'kubernetes-types/core/v1';
+import { partsIn } from '../../../../client/execute/journal/parts.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { appOf, isUnschedulable } from '../cluster.ts';
 import { allowedZones, fits } from '../ordinary/placement.ts';
@@ -120,7 +122,15 @@ function journalOf({ site }: Scene): ConfigMap['data'] {
 }
 
 function runSpecOf(scene: Scene): { slots: Plan['slots']; approval?: { drain: string[] } } {
-  return JSON.parse(`${gunzipSync(Buffer.from(journalOf(scene)?.['commission'] ?? '', 'base64'))}`);
+  const stored = journalOf(scene)?.['commission'] ?? '';
+  const parts = partsIn(stored);
+  const textOf = (name: string): string | undefined =>
+    scene.site.store.named<ConfigMap>({ kind: 'ConfigMap', metadata: { namespace: 'restow-system', name } })
+      ?.data?.['part'];
+  const text = parts
+    ? Array.from({ length: parts.count }, (_, i) => textOf(`${parts.name}-${i}`)).join('')
+    : stored;
+  return JSON.parse(`${gunzipSync(Buffer.from(text, 'base64'))}`);
 }
 
 export function journalSlots(scene: Scene): Plan['slots'] {

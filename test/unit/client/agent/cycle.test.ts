@@ -85,12 +85,6 @@ describe('the status says why nothing happens, and what to change', () => {
     ],
     [/MovesPerDay: a saving needs 1 move, and the day's limit leaves 0/, SHOP, {}, { moved }],
     [
-      /BackOff: a saving needs 2 moves, and a full journal limits plans to 1[\s\S]*ends in/,
-      [...nodes(), ...deployment('web', ['a', 'a']), ...deployment('api', ['b', 'b', 'c', 'c'])],
-      { movesPerDay: 100, reserve: 'none' },
-      { planLimit: { maxMoves: 1, until: Date.now() + 3_600_000 } },
-    ],
-    [
       /Policy: a could go if shop\/web could move: policy.namespaces does not include shop/,
       SHOP,
       { namespaces: ['other'] },

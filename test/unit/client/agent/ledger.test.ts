@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { Ledger, movesPerPlan } from '../../../../client/agent/ledger.ts';
-import { formatLedger, parseLedger } from '../../../../client/agent/ledger-format.ts';
+import { Ledger } from '../../../../client/agent/ledger.ts';
+import { fromStoredEntries } from '../../../../client/agent/ledger-format.ts';
 import type { Kube } from '../../../../client/cluster/kube.ts';
-import { orderOf, workloadKeys } from '../large-records.ts';
+import { compress } from '../../../../client/execute/journal/compression.ts';
+import { orderOf } from '../large-records.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 test("a run counts its planned moves against the day's limit until the number it began is known", async () => {
@@ -30,35 +31,17 @@ test.each([
   expect((await ledger.history()).backOffs?.map(({ kind }) => kind)).toEqual(expected);
 });
 
-test.each([
-  [3000, 3000, 0, []],
-  [4500, 4500, 0, ['packedPlaces']],
-  [10, 22_000, 0, ['packedPlaces', 'packedMovedAt']],
-  [10, 10, 22_000, ['packedPlaces', 'packedMovedAt', 'packedPeaks']],
-])('%i places, %i cooldowns and %i peaks fit as JSON with %j', (places, cooldowns, peaks, packed) => {
-  const entries = {
-    order: orderOf(places),
-    movedAt: Object.fromEntries(workloadKeys(cooldowns).map((key) => [key, 1_767_571_200_000])),
-    peaks: Object.fromEntries(workloadKeys(peaks).map((key) => [key, [[12, 20_458] as const]])),
+test('the packed tables of an earlier release are read, with the plain entries beside them', () => {
+  const { places, ...order } = orderOf(2);
+  const stored = {
+    order: { ...order, places: {}, packedPlaces: compress(places) },
+    packedMovedAt: compress({ 'shop/web': 1, 'shop/api': 1 }),
+    movedAt: { 'shop/api': 2 },
+    packedPeaks: compress({ 'shop/web': [[12, 20_458]] }),
   };
-  const text = formatLedger(entries);
-  expect(Buffer.byteLength(text)).toBeLessThanOrEqual(2 ** 20);
-  expect(text.match(/packed\w+/g) ?? []).toEqual(packed);
-  expect(parseLedger(text)).toEqual(entries);
-});
-
-test.each([
-  [50, []],
-  [1, ['plan']],
-])('a limit of %i moves lasts a day, and the back-offs are %j', async (moves, expected) => {
-  const ledger = new Ledger(new MemoryKube().kube);
-  await ledger.begin(orderOf(1), 100);
-  await ledger.limitPlans(moves);
-  await ledger.end('failed');
-  const history = await ledger.history();
-  expect([23, 25].map((hours) => movesPerPlan(history, Date.now() + hours * 3_600_000))).toEqual([
-    moves,
-    Infinity,
-  ]);
-  expect(history.backOffs?.map(({ kind }) => kind)).toEqual(expected);
+  expect(fromStoredEntries(stored)).toEqual({
+    order: orderOf(2),
+    movedAt: { 'shop/web': 1, 'shop/api': 2 },
+    peaks: { 'shop/web': [[12, 20_458]] },
+  });
 });

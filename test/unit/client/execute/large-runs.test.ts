@@ -3,23 +3,14 @@ import { expect, test, vi } from 'vitest';
 import { agentElection } from '../../../../client/agent/standby.ts';
 import { collect } from '../../../../client/cluster/collect.ts';
 import { Mirror } from '../../../../client/cluster/mirror.ts';
-import { Journal } from '../../../../client/execute/journal/journal.ts';
 import { awaitBudgets } from '../../../../client/execute/nodes/pool-budgets.ts';
 import { createLease } from '../../../../client/execute/objects/lease-object.ts';
 import { batchesOf } from '../../../../client/execute/plan/batches.ts';
-import { preflight } from '../../../../client/execute/preflight/preflight.ts';
 import { KeyedListeners } from '../../../../client/execute/wait/keyed-listeners.ts';
 import { nodeOf, nodePoolWith } from '../../../suites/simulated/ordinary/objects.ts';
 import { TYPES, ZONES } from '../../../suites/simulated/ordinary/placement.ts';
 import { runSpecWith } from '../large-records.ts';
 import { MemoryKube } from '../memory-kube.ts';
-
-test('a plan is refused beforehand only if it alone exceeds the journal', async () => {
-  expect(() => Journal.assertFits(runSpecWith(15_000))).not.toThrow();
-  await expect(preflight(new MemoryKube().kube, {} as never, runSpecWith(30_000), undefined)).rejects.toThrow(
-    /the journal is full.*15,?000 moves/,
-  );
-});
 
 test.each([
   [30, 90, false],
