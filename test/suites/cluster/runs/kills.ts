@@ -92,7 +92,6 @@ export async function testPartKills(cases: Cases, seed: number, share: number, w
   const variant = {
     title: 'apply with parts',
     scene: UNTIDY_KINDS,
-    flags: ['--adopt'],
     program: programWithParts(),
     killsAt: /^POST .*\/configmaps$|\/restow-run-\w+-\d+$|^DELETE .*configmaps/,
   };
