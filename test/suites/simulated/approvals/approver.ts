@@ -1,16 +1,18 @@
 /** Approve mode in the random test of runs: a person decides late, on a plan from before the cluster and the settings changed. */
+
 import type { ConfigMap } from 'kubernetes-types/core/v1';
 import type { Coverage } from '../../../../src/approval/coverage.ts';
+import type { Plan } from '../../../../src/model/plan.ts';
 import { clock } from '../agent.ts';
 import { appOf, MINUTE } from '../cluster.ts';
 import type { Scene } from '../rules/scene.ts';
 import type { Disturbances } from '../runs/disturbances.ts';
 import { MILLICORES } from '../runs/draw.ts';
 import type { Approves } from '../runs/drawn.ts';
-import type { History } from '../runs/history.ts';
+import type { Entry, History } from '../runs/history.ts';
 import { isInLastSlot, requestedOn } from '../runs/state.ts';
 import { SERVICE, SimulatedService } from '../targets/service.ts';
-import { ask, plans, type Shown } from './person.ts';
+import { ask, plans } from './person.ts';
 
 export const APPROVE_MODE = { mode: 'approve', service: SERVICE };
 const LOOK_S = 20;
@@ -46,7 +48,8 @@ export class Approver {
     // Whole days keep the time of day, which the drawn window depends on.
     clock.now += delayDays * 24 * 60 * MINUTE;
     if (first && rejects === 'waiting') await this.#reject(first.id, 0);
-    if (first && hasNewMember) this.#moveMember(await ask('GET', `/plans/${first.id}`));
+    if (first && hasNewMember)
+      moveMember(this.#scene, this.#history, (await ask('GET', `/plans/${first.id}`)).plan);
   }
 
   /** From now on, the person tries to approve each plan, the oldest first. */
@@ -71,9 +74,7 @@ export class Approver {
       .find(({ metadata }) => metadata?.name === 'restow-agent');
     const { plan } = JSON.parse(ledger?.data?.['ledger'] ?? '{}').order ?? {};
     if (plan && plan !== this.#history.last('claimed')?.plan) this.#history.note('claimed', { plan });
-    const known = this.#history.all('emptied').map(({ node }) => node);
-    for (const node of site.labelled('true'))
-      if (!known.includes(node)) this.#history.note('emptied', { node });
+    noteEmptied(this.#scene, this.#history);
   }
 
   async #approve(id: string): Promise<void> {
@@ -81,14 +82,7 @@ export class Approver {
     const { plan } = await ask('GET', `/plans/${id}`);
     const { status, detail = '' } = await ask('POST', `/plans/${id}/approve`);
     if (!detail.includes('Upload a new snapshot')) this.#decided.add(id);
-    if (status !== 200) return;
-    const restarts = plan.slots.flatMap(({ moves }) => moves.filter(({ mode }) => mode === 'recreate'));
-    this.#history.note('approved', {
-      plan: id,
-      empties: plan.slots.flatMap(({ emptied }) => emptied),
-      maxMoves: coverage.maxMoves,
-      restarts: restarts.map(({ workload }) => workload.split(/[/.#]/)[1]),
-    });
+    if (status === 200) this.#history.note('approved', approvalFacts(id, plan, coverage));
   }
 
   /** Once the agent can know of it, a rejection is a gate as a pause is. */
@@ -97,18 +91,37 @@ export class Approver {
     this.#history.note('rejected', { plan: id });
     this.#disturbances.after(knownAfterS, () => this.#disturbances.close('pause'));
   }
+}
 
-  /** Puts a pod that must restart to move on a node that the plan empties. */
-  #moveMember({ plan }: Shown): void {
-    const { cluster, store } = this.#scene.site;
-    const empties = plan.slots.flatMap(({ emptied }) => emptied);
-    const node = empties.find((name) => requestedOn(this.#scene, name) + 1000 <= MILLICORES);
-    const pod = cluster.pods.find(
-      (each) =>
-        cluster.apps.get(appOf(each))?.kind === 'StatefulSet' && !empties.includes(each.spec?.nodeName ?? ''),
-    );
-    if (!node || !pod) return;
-    this.#history.note('change', { change: 'restart', app: appOf(pod), node });
-    store.put({ ...pod, spec: { ...pod.spec, nodeName: node } });
-  }
+export function noteEmptied({ site }: Scene, history: History): void {
+  const known = history.all('emptied').map(({ node }) => node);
+  for (const node of site.labelled('true')) if (!known.includes(node)) history.note('emptied', { node });
+}
+
+export function approvalFacts(
+  id: string,
+  { slots }: Plan,
+  { maxMoves }: Coverage,
+): Omit<Entry<'approved'>, 'is' | 'at'> {
+  const restarts = slots.flatMap(({ moves }) => moves.filter(({ mode }) => mode === 'recreate'));
+  return {
+    plan: id,
+    empties: slots.flatMap(({ emptied }) => emptied),
+    maxMoves,
+    restarts: restarts.map(({ workload }) => workload.split(/[/.#]/)[1]),
+  };
+}
+
+/** Puts a pod that must restart to move on a node that the plan empties. */
+export function moveMember(scene: Scene, history: History, plan: Plan): void {
+  const { cluster, store } = scene.site;
+  const empties = plan.slots.flatMap(({ emptied }) => emptied);
+  const node = empties.find((name) => requestedOn(scene, name) + 1000 <= MILLICORES);
+  const pod = cluster.pods.find(
+    (each) =>
+      cluster.apps.get(appOf(each))?.kind === 'StatefulSet' && !empties.includes(each.spec?.nodeName ?? ''),
+  );
+  if (!node || !pod) return;
+  history.note('change', { change: 'restart', app: appOf(pod), node });
+  store.put({ ...pod, spec: { ...pod.spec, nodeName: node } });
 }

@@ -6,7 +6,7 @@ import { touched } from '../runs/rules.ts';
 
 /** No run exceeds its approval. The other promises judge it by the settings at its start. */
 function* keepsApproval(history: History, drawn: Drawn): Iterable<Finding> {
-  if (!drawn.approves) return;
+  if (!drawn.approves && !drawn.served) return;
   const claims = history.all('claimed');
   if (history.before(claims[0]).has('begin')) yield ['a pod moves without a plan'];
   for (const [i, claim] of claims.entries()) {
@@ -19,8 +19,8 @@ function* keepsApproval(history: History, drawn: Drawn): Iterable<Finding> {
       continue;
     }
     const run = history.before(claims[i + 1]).after(claim);
-    if (run.all('emptied').some(({ node }) => !decision.empties.includes(node)))
-      yield ['another node is emptied'];
+    const covered = [...decision.empties, ...((drawn.goal === 'evacuate' && drawn.drained) || [])];
+    if (run.all('emptied').some(({ node }) => !covered.includes(node))) yield ['another node is emptied'];
     const moves = touched(run, drawn).filter(({ isMove }) => isMove);
     if (moves.length > decision.maxMoves) yield ['too many moves'];
     const forward = run.before(run.all('run').find(({ isBack }) => isBack));

@@ -25,6 +25,7 @@ export class Disturbances {
   /** A node that the plan moves a pod to. */
   target: string;
   onSignal: (name: Signal) => void = () => undefined;
+  onServerDown: (isDown: boolean) => void = () => undefined;
   readonly #scene: Scene;
   readonly #drawn: Drawn;
   readonly #history: History;
@@ -74,6 +75,7 @@ export class Disturbances {
   end(): void {
     this.#isOver = true;
     this.#server.blip = undefined;
+    this.onServerDown(false);
   }
 
   close(gate: Gate): void {
@@ -113,6 +115,11 @@ export class Disturbances {
         break;
       case 'signal':
         this.onSignal(event.name);
+        break;
+      case 'server-down':
+        this.onServerDown(true);
+        this.#history.note('unreachable', {});
+        this.after(event.forS, () => this.onServerDown(false));
         break;
       case 'blip':
         this.#server.blip = { ...event };

@@ -60,6 +60,8 @@ export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
       readonly forS?: number | undefined;
     }
   | { readonly do: 'pause' | 'health' | 'switch'; readonly forS?: number | undefined }
+  /** The command cannot reach the server of its plan. */
+  | { readonly do: 'server-down'; readonly forS: number }
   | { readonly do: 'signal'; readonly name: Signal }
   | {
       readonly do: 'blip';
@@ -134,6 +136,15 @@ export interface Approves {
   readonly rejects?: 'waiting' | 'running' | 'last slot' | undefined;
 }
 
+/** What happens around a run of `apply --service`. */
+export interface Served {
+  /** The deployment's options that are set after the approval. */
+  readonly changes: Pick<Settings, 'excludeWorkloads' | 'maxMoves'> & { readonly keep?: { nodes: string[] } };
+  readonly hasNewMember: boolean;
+  /** Whether the cluster is uploaded while the run waits for its person. */
+  readonly uploadsMeanwhile: boolean;
+}
+
 export interface Drawn extends Layout {
   readonly by: 'apply' | 'agent' | 'drain' | 'evict-rest';
   /** Of the plan for `apply`. By default it saves money. */
@@ -174,4 +185,5 @@ export interface Drawn extends Layout {
   readonly sequel?: 'resume' | 'abort' | 'rollback' | 'rollback --slots=1';
   readonly sequelS?: number;
   readonly approves?: Approves | undefined;
+  readonly served?: Served | undefined;
 }

@@ -42,6 +42,8 @@ export const EXCEPTIONS = {
   pausesOnLimit: [RUNS, 'If it cannot finish, it pauses'],
   pausesOnFailure: [RUNS, 'or if a pod is down or a limit would stay broken'],
   repaired: ['guides/apply.md', 'The run may therefore free fewer nodes than planned'],
+  newOptions: ['guides/apply.md', "or breaks the deployment's current options, is not claimed"],
+  untold: ['guides/apply.md', '`rollback` and `abort` also work without the server'],
   force: [MAINTENANCE, 'Is evicted only with `--force`'],
   usedAsOwn: [RUNS, 'removes it only if it has moved pods to it'],
   stuckRollout: [RUNS, 'the extra replica stays'],

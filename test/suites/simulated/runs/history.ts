@@ -76,6 +76,10 @@ interface Facts {
   approved: { plan: string; empties: readonly string[]; maxMoves: number; restarts: readonly string[] };
   rejected: { plan: string };
   claimed: { plan: string };
+  /** The server is down, as it goes down and as a command begins. */
+  unreachable: object;
+  /** The state of the plan on its server, after a command. */
+  recorded: { state: string; reason: string };
   emptied: { node: string };
   /** A node is labelled as emptied while a pod is stopping on it. */
   offeredEarly: { node: string };

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { APPROVAL } from '../approvals/promise.ts';
+import { SERVED_PROMISES } from '../served/promise.ts';
 import type { Drawn } from './drawn.ts';
 import type { History } from './history.ts';
 import { PACE } from './pace.ts';
@@ -12,7 +13,15 @@ import { RULES } from './rules.ts';
 /** The same run without its blips, signals and gates. Undefined if it had none, or also had lasting trouble. */
 function twinOf(drawn: Drawn, { untilRest }: History): Drawn | undefined {
   const isComparable = !untilRest.isTroubled && !isGivenUp(untilRest);
-  if (!isComparable || !(untilRest.has('blip', 'signal', 'closed') || drawn.windowMin)) return undefined;
+  if (
+    !isComparable ||
+    !(
+      untilRest.has('blip', 'signal', 'closed', 'unreachable') ||
+      drawn.windowMin ||
+      drawn.served?.uploadsMeanwhile
+    )
+  )
+    return undefined;
   const events = drawn.events.filter((event) => event.do === 'slow');
   return { ...drawn, events, windowMin: undefined, soakMin: undefined, stop: undefined };
 }
@@ -34,7 +43,11 @@ export async function judgeRun(
   const twin = calm && (await playRun(calm, () => undefined));
   const [broken, excepted] = [new Set<string>(), new Set<string>()];
   for (const [name, promise] of history.has('command')
-    ? Object.entries(hasActs ? SAFETY : { ...PROMISES, ...RULES, ...PACE, ...APPROVAL })
+    ? Object.entries(
+        hasActs
+          ? SAFETY
+          : { ...PROMISES, ...RULES, ...PACE, ...APPROVAL, ...(drawn.served && SERVED_PROMISES) },
+      )
     : [])
     for (const [how, unless = {}] of promise(history, drawn, twin)) {
       const [exception] = Object.entries(unless).find(([, applies]) => applies) ?? [];
@@ -43,5 +56,8 @@ export async function judgeRun(
     }
   assert.ok(broken.size === 0, [...broken].join('; '));
   check?.(history);
-  return [history.has('run') ? (drawn.approves ? 'approved' : drawn.by) : 'no run', ...excepted].join(', ');
+  return [
+    history.has('run') ? (drawn.approves ? 'approved' : drawn.served ? 'served' : drawn.by) : 'no run',
+    ...excepted,
+  ].join(', ');
 }

@@ -16,13 +16,16 @@ import { Failure } from '../../../../client/terminal/failure.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { OPEN, REMOVE } from '../acts/cloud.ts';
 import { clock, withClockStopped } from '../agent.ts';
-import { APPROVE_MODE, Approver } from '../approvals/approver.ts';
+import { APPROVE_MODE, Approver, noteEmptied } from '../approvals/approver.ts';
 import { isUp, MINUTE } from '../cluster.ts';
 import { DAY } from '../events.ts';
 import { Site } from '../marks/site.ts';
 import { app } from '../ordinary/apps.ts';
 import { NODE_POOL, nodePoolWith } from '../ordinary/objects.ts';
 import { Scene, story } from '../rules/scene.ts';
+import { SERVED } from '../served/operator.ts';
+import { Owner } from '../served/owner.ts';
+import { SERVICE } from '../targets/service.ts';
 import { ApiServer } from './api-server.ts';
 import { Disturbances } from './disturbances.ts';
 import { MILLICORES } from './draw.ts';
@@ -56,6 +59,7 @@ class Player {
   readonly #disturbances: Disturbances;
   readonly #network: object;
   readonly #approver: Approver | undefined;
+  readonly #owner: Owner | undefined;
   #isActive = false;
 
   constructor(scene: Scene, drawn: Drawn) {
@@ -70,6 +74,8 @@ class Player {
       (drawn.limited ?? []).map((i) => stated.indexOf(i)),
     );
     this.#approver = drawn.approves && new Approver(scene, drawn.approves, this.history, this.#disturbances);
+    this.#owner = drawn.served && new Owner(scene, drawn, drawn.served, this.history, this.#network);
+    this.#disturbances.onServerDown = (isServerDown) => Object.assign(this.#owner ?? {}, { isServerDown });
     this.history.onEntry = (entry) => this.#onEntry(entry);
   }
 
@@ -129,6 +135,7 @@ class Player {
       if (seen === site.store.changes) return;
       seen = site.store.changes;
       this.#approver?.observe();
+      if (this.#owner) noteEmptied(this.#scene, this.history);
       const isSplit = held.some((i) => crossingOf(this.#scene)[i] > 0);
       if (isSplit && !this.#server.isSplit) this.history.note('split', {});
       if (isSplit) this.#disturbances.reach('split');
@@ -166,11 +173,13 @@ class Player {
       hybrid: ['--strategy=hybrid'],
       evacuate: [`--evacuate=${drained}`],
     };
-    await site.plan(
-      ...config,
-      ...(this.#drawn.opens ? ['--catalog'] : []),
-      ...(goal ? (flags[goal] ?? [`--${goal}`]) : []),
-    );
+    if (this.#owner) scene.save(await this.#owner.approve());
+    else
+      await site.plan(
+        ...config,
+        ...(this.#drawn.opens ? ['--catalog'] : []),
+        ...(goal ? (flags[goal] ?? [`--${goal}`]) : []),
+      );
     const { slots, returnable, unmet, cost }: Plan = JSON.parse(readFileSync(scene.file, 'utf8'));
     if (by === 'apply' && slots.length === 0 && !(removes && returnable.length > 0)) return undefined;
     this.#disturbances.target = slots.at(-1)?.moves.at(-1)?.to ?? this.#disturbances.target;
@@ -180,7 +189,12 @@ class Player {
       savedPercent: Number(cost.savedPercent),
       widestSlot: Math.max(0, ...slots.map(({ moves }) => new Set(moves.map(({ from }) => from)).size)),
     });
-    return ['apply', scene.file, '--yes', '--drain-timeout=120'];
+    return [
+      'apply',
+      ...(this.#owner ? ['--deployment', SERVICE.deployment] : [scene.file]),
+      '--yes',
+      '--drain-timeout=120',
+    ];
   }
 
   /** Opens the run's maintenance window, if it has one. */
@@ -215,6 +229,7 @@ class Player {
     this.#server.blip = blip;
     const said = site.lines.slice(firstLine).join('\n');
     this.history.note('exit', { name, code, said, status, ...stateOf(this.#scene) });
+    await this.#owner?.noteState();
   }
 
   async #run([name, ...argv]: Line): Promise<void> {
@@ -222,9 +237,10 @@ class Player {
     const { length } = site.lines;
     let code: Entry<'exit'>['code'] | undefined;
     this.history.note('command', { name, ...stateOf(this.#scene) });
+    if (this.#owner?.isServerDown) this.history.note('unreachable', {});
     this.#isActive = true;
     void site
-      .begin(COMMANDS[name], ...argv, '--take-over')
+      .begin(COMMANDS[name], ...argv, ...(this.#owner ? SERVED : []), '--take-over')
       .catch((error: Error) => {
         const isExpected = error instanceof Failure || error instanceof ApiError;
         site.lines.push(`error: ${isExpected ? error.message : error.stack}`);
@@ -264,13 +280,23 @@ class Player {
       stop,
       this.#drawn.flags,
     ];
-    await this.#run([...first, ...flags.flatMap((flag) => flag || [])]);
+    const line: Line = [...first, ...flags.flatMap((flag) => flag || [])];
+    await this.#run(line);
+    if (history.has('unreachable') && !history.has('run')) {
+      await this.#owner?.beforeSequel();
+      await this.#run(line);
+    }
     // The person tries once after a failure, and again after each interruption.
     for (let tries = 0; site.hasRun && !history.has('hangs'); tries++) {
-      if (tries > 0 && !history.since('command').has('signal', 'closed', 'blip') && !this.#awaitsCommit())
+      if (
+        tries > 0 &&
+        !history.since('command').has('signal', 'closed', 'blip', 'unreachable') &&
+        !this.#awaitsCommit()
+      )
         break;
       this.#disturbances.reach('stopped');
       await site.wait(sequelS / 60);
+      await this.#owner?.beforeSequel();
       // A command that cannot reach the API server does not start.
       await site.wait(1, () => (this.#server.blip?.until ?? 0) <= clock.now);
       for (const gate of ['health', 'window'] as const) this.#disturbances.open(gate);

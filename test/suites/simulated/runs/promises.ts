@@ -328,6 +328,14 @@ function* passes(history: History, drawn: Drawn, twin?: History): Iterable<Findi
     yield ['the run fails', { ...unless, unsteered: straysToSource(history, drawn) }];
 }
 
+/** Whether the server has refused a plan that breaks an option from after its approval. */
+export function isRefusedByOptions(history: History, { served }: Drawn): boolean {
+  const { said = '' } = history.untilRest.last('exit') ?? {};
+  return (
+    Object.keys(served?.changes ?? {}).length > 0 && !history.has('run') && /options have changed/.test(said)
+  );
+}
+
 function* finishes(history: History, drawn: Drawn): Iterable<Finding> {
   const { by, settings, windowMin, drained = [], apps } = drawn;
   const { untilRest } = history;
@@ -360,6 +368,7 @@ function* finishes(history: History, drawn: Drawn): Iterable<Finding> {
     'an undisturbed run fails',
     {
       unsteered: straysToSource(history, drawn),
+      newOptions: isRefusedByOptions(history, drawn),
       drainRefuses:
         by === 'drain' && !untilRest.since('command').has('run') && /Cannot drain/.test(exit.said),
       drainExclusion:

@@ -7,6 +7,7 @@ import { CALLS, heldCalls, statedCalls } from './network.ts';
 import {
   failsToBegin,
   isGivenUp,
+  isRefusedByOptions,
   kindOf,
   type RunPromise,
   straysToBroken,
@@ -239,6 +240,7 @@ function* savesTheRest(history: History, drawn: Drawn): Iterable<Finding> {
     yield [
       'a planned node stays in use',
       {
+        newOptions: isRefusedByOptions(history, drawn),
         repaired: hasFailed && (hosts(broken) || hosts(tied)),
         unsteered: straysToSource(history, drawn),
         avoidsTarget: untilRest.failedStarts.some(({ failure }) => failure === 'rejected'),

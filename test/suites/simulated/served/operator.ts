@@ -25,15 +25,25 @@ export class Operator extends Scene {
   /** The path of the plan that the story is about. */
   path = '';
   /** The requests that get no answer. */
-  fails: (url: string, method: string | undefined) => boolean = () => false;
+  fails: (url: string, method: string | undefined, isCommand: boolean) => boolean = () => false;
 
-  async upload(options?: object, edit?: (snapshot: Snapshot) => void): Promise<void> {
+  startService(): void {
+    new SimulatedService(() => []);
+    const { fetch: answer } = globalThis;
+    const fetch = (url: string, init: RequestInit): Promise<Response> =>
+      this.fails(`${url}`, init.method, 'User-Agent' in (init.headers ?? {}))
+        ? Promise.reject(new TypeError('connection refused'))
+        : answer(url, init);
+    Object.assign(globalThis, { fetch });
+  }
+
+  async upload(options?: object, edit?: (snapshot: Snapshot) => void, settings?: object): Promise<void> {
     const { lines } = this.site;
     const from = lines.length;
     await this.run(snapshotCommand, '-o', 'json');
     const { snapshot } = JSON.parse(lines.splice(from).at(-1) ?? '');
     edit?.(snapshot);
-    const { status, detail } = await ask('PUT', '/snapshot', { snapshot, options });
+    const { status, detail } = await ask('PUT', '/snapshot', { snapshot, options, ...settings });
     assert.ok(status < 300, detail);
   }
 
@@ -77,13 +87,7 @@ export function servedStory(
 ): Story {
   return story(name, nodes, apps, async ({ site }) => {
     const operator = new Operator(site);
-    new SimulatedService(() => []);
-    const { fetch: answer } = globalThis;
-    const fetch = (url: string, init: RequestInit): Promise<Response> =>
-      operator.fails(`${url}`, init.method)
-        ? Promise.reject(new TypeError('connection refused'))
-        : answer(url, init);
-    Object.assign(globalThis, { fetch });
+    operator.startService();
     site.cluster.startMsOf = () => 20_000;
     await operator.upload(options, edit);
     await play(operator, await operator.approve());
