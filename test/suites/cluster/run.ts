@@ -11,6 +11,7 @@ import { testExtender } from './agent/extender.ts';
 import { testGuide } from './agent/guide.ts';
 import { testAgent } from './agent/plans.ts';
 import { testRoles } from './agent/roles.ts';
+import { testServed } from './agent/served.ts';
 import { testStateful } from './agent/stateful.ts';
 import { testTargets } from './agent/targets.ts';
 import { testTwoClouds } from './agent/two-clouds.ts';
@@ -140,6 +141,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['approval', () => testApproval(cases)],
   ['alerts', () => testAlerts(cases)],
   ['whole-way', () => testWholeWay(cases)],
+  ['served', () => testServed(cases)],
   ['stateful', () => testStateful(cases)],
   ['owners', () => playScenarios(cases, [...OWNERS, ...NEIGHBOURS], isFull, OWNERS_CLUSTER)],
   ['extender', () => testExtender(cases)],

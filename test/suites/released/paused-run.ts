@@ -1,12 +1,15 @@
 /** An approved plan whose run is paused halfway, as a release left it in the cluster and in the server's database. */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { gunzipSync } from 'node:zlib';
+import { abort } from '../../../client/commands/abort.ts';
 import { pause } from '../../../client/commands/pause.ts';
 import { resume } from '../../../client/commands/resume.ts';
+import { rollback } from '../../../client/commands/rollback.ts';
 import type { Stored } from '../../unit/client/memory-kube.ts';
 import { clock } from '../simulated/agent.ts';
 import { ask } from '../simulated/approvals/person.ts';
@@ -68,24 +71,32 @@ function restoreCluster({ store }: Site, { objects, version, now }: PausedRun): 
   clock.now = now;
 }
 
-export const PAUSED_RUNS: readonly Story[] = releasesFrom('0.16').map(({ number, commit }) =>
-  story(`an approved run that ${commit} paused resumes`, TWO_DEAR.nodes, TWO_DEAR.apps, ({ site }) =>
-    withFile(async (file) => {
-      const packed = readFileSync(join(import.meta.dirname, `paused-run-${number}.json.gz`));
-      const paused: PausedRun = JSON.parse(gunzipSync(packed).toString());
-      restoreCluster(site, paused);
-      writeFileSync(file, paused.database, 'base64');
-      new SimulatedService(() => [], new DatabaseSync(file), FIRST_SERIAL);
-      await new Team(site).configure(SETTINGS);
-      await site.wait(10);
-      assert.deepEqual([site.hasRun, site.inUse.length], [true, 3]);
-      assert.equal(await site.run(resume), 0);
-      await site.wait(10);
-      assert.partialDeepStrictEqual(await ask('GET', paused.path), {
-        state: 'applied',
-        approvedBy: 'person',
-      });
-      assert.deepEqual([site.hasRun, site.inUse], [false, 'bc']);
-    }),
+/** Each command, with the plan's state and the nodes in use after it. */
+const ENDINGS = [
+  ['resumes', resume, 'applied', 'bc'],
+  ['rolls back', rollback, 'failed', 'abcd'],
+  ['aborts', abort, 'failed', undefined],
+] as const;
+
+export const PAUSED_RUNS: readonly Story[] = releasesFrom('0.16').flatMap(({ number, commit }) =>
+  ENDINGS.map(([verb, command, state, inUse]) =>
+    story(`an approved run that ${commit} paused ${verb}`, TWO_DEAR.nodes, TWO_DEAR.apps, ({ site }) =>
+      withFile(async (file) => {
+        const packed = readFileSync(join(import.meta.dirname, `paused-run-${number}.json.gz`));
+        const paused: PausedRun = JSON.parse(gunzipSync(packed).toString());
+        restoreCluster(site, paused);
+        writeFileSync(file, paused.database, 'base64');
+        new SimulatedService(() => [], new DatabaseSync(file), FIRST_SERIAL);
+        await new Team(site).configure(SETTINGS);
+        await site.wait(10);
+        const halfway = site.inUse;
+        assert.deepEqual([site.hasRun, halfway.length], [true, 3]);
+        assert.equal(await site.run(command), 0);
+        await site.wait(10);
+        assert.partialDeepStrictEqual(await ask('GET', paused.path), { state, approvedBy: 'person' });
+        assert.deepEqual([site.hasRun, site.inUse, site.muted], [false, inUse ?? halfway, '']);
+        assert.ok([...site.cordoned].every((node) => !site.inUse.includes(node)));
+      }),
+    ),
   ),
 );

@@ -1,0 +1,193 @@
+/** `restow apply --service` with a real server, whose executor has a key with only the scope `execute`. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '../../../../scripts/dev-server.ts';
+import { createAdminKey } from '../../../../server/first-key.ts';
+import { startServer } from '../../../../server/server.ts';
+import type { Snapshot } from '../../../../src/model/snapshot.ts';
+import { Bed } from '../bed.ts';
+import { binary } from '../build/build.ts';
+import { assertExit, Driver } from '../busy/scenario.ts';
+import type { Cases } from '../cases.ts';
+import { type Ended, PROGRAM, runClient, startClient } from '../client.ts';
+import { node } from '../runs/scenes.ts';
+import { until } from '../scene.ts';
+import type { Cluster } from '../start.ts';
+import type { ShownPlan } from './service.ts';
+
+const DEPLOYMENT = '/v1/deployments/production';
+/** A plan empties a and b, one in each slot. */
+const SHOP: Snapshot = {
+  nodes: [node('a', '4'), node('b', '3'), node('cheap', '1')],
+  workloads: ['a', 'b', 'cheap'].map((host) => ({
+    name: `on-${host}`,
+    requests: { cpu: '500m', memory: '256Mi' },
+    replicas: { [host]: 1 },
+  })),
+};
+const OPTIONS = { reserve: 'none', budgets: { nodesPerSlot: 1 } };
+/** Longer than the command's wait between two tries. */
+const OUTAGE_MS = 8_000;
+const APPLY = ['apply', '--deployment', 'production', '--adopt', '--yes'];
+
+class Team extends Driver {
+  readonly #data: string;
+  readonly #port: number;
+  #server: Awaited<ReturnType<typeof startServer>> | undefined;
+  #adminKey = '';
+  #executorKey = '';
+  #path = '';
+
+  constructor(cluster: Cluster, port: number) {
+    super(cluster);
+    this.#data = this.file(`data-${port}`);
+    this.#port = port;
+  }
+
+  file(name: string): string {
+    return join(this.cluster.folder, name);
+  }
+
+  get #url(): string {
+    return `http://127.0.0.1:${this.#port}`;
+  }
+
+  async startServer(): Promise<void> {
+    const settings = { host: '127.0.0.1', port: this.#port, threads: 1, data: this.#data };
+    this.#server = await startServer({ ...settings, env: { KEYS: 'on' }, log: () => undefined });
+    if (this.#adminKey) return;
+    this.#adminKey = await createAdminKey(this.#data, 'shop');
+    const executor = { name: 'executor', scopes: ['execute'] };
+    this.#executorKey = (await this.#send<{ key: string }>('POST', '/v1/keys', executor)).key;
+    writeFileSync(this.file('executor.env'), `RESTOW_API_KEY=${this.#executorKey}`);
+  }
+
+  async stopServer(): Promise<void> {
+    await this.#server?.close();
+    this.#server = undefined;
+  }
+
+  ask<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+    return this.#send(method, DEPLOYMENT + path, body);
+  }
+
+  async upload(edit?: (snapshot: Snapshot) => void): Promise<void> {
+    const { snapshot } = JSON.parse(await runClient(this.cluster.kubeconfig, 'snapshot', '-o', 'json'));
+    edit?.(snapshot);
+    await this.ask('PUT', '/snapshot', { snapshot, options: OPTIONS });
+  }
+
+  async propose(): Promise<ShownPlan> {
+    this.#path = `/plans/${(await this.ask<ShownPlan>('POST', '/plans', {})).id}`;
+    await until('there is a plan', async () => (await this.record()).state === 'proposed');
+    return this.record();
+  }
+
+  async approve(edit?: (snapshot: Snapshot) => void): Promise<void> {
+    await this.upload(edit);
+    await this.propose();
+    await this.ask('POST', `${this.#path}/approve`, {});
+  }
+
+  record(): Promise<ShownPlan> {
+    return this.ask('GET', this.#path);
+  }
+
+  /** Cuts the hour of a paused run's claim to the shortest that a server grants, and waits for its end. */
+  async expireClaim(): Promise<void> {
+    await this.#send('POST', `${DEPLOYMENT}${this.#path}/claims/1/renew`, { seconds: 10 }, this.#executorKey);
+    await until('the claim has expired', async () => (await this.record()).state !== 'claimed');
+  }
+
+  execute(args: readonly string[], kubeconfig = this.cluster.kubeconfig): Promise<Ended> {
+    const program = [`--env-file=${this.file('executor.env')}`, PROGRAM];
+    return startClient(kubeconfig, [...args, '--service', this.#url], undefined, program).ended;
+  }
+
+  async #send<Answer>(method: string, path: string, body?: object, key = this.#adminKey): Promise<Answer> {
+    const headers = { Authorization: `Bearer ${key}`, 'Content-Type': 'application/json' };
+    const response = await fetch(this.#url + path, { method, headers, body: JSON.stringify(body) });
+    const text = await response.text();
+    assert.ok(response.ok, text);
+    return text && JSON.parse(text);
+  }
+}
+
+const STORIES: Record<string, (team: Team) => Promise<void>> = {
+  async 'a workload that is excluded after the approval stays'(team) {
+    await team.approve();
+    await team.ask('PUT', '/options', { ...OPTIONS, exclude: { workloads: ['default/on-a'] } });
+    assertExit(await team.execute(APPLY), 1, /default\/on-a\s+may\s+not\s+move/);
+    await team.assertOn('a', 'on-a');
+    assert.deepEqual([await team.cordoned(), (await team.record()).state], [[], 'approved']);
+  },
+
+  async "a person's pin outlasts the upload after the run"(team) {
+    await team.approve(({ workloads }) => {
+      Object.assign(workloads.find(({ name }) => name === 'on-b') ?? {}, { movable: false });
+    });
+    assertExit(await team.execute(APPLY), 0, /Uploaded the cluster/);
+    const { workloads } = await team.ask<Snapshot>('GET', '/snapshot');
+    assert.partialDeepStrictEqual(workloads, [{ name: 'on-b', movable: false }]);
+    assert.deepEqual((await team.propose()).plan?.slots, []);
+  },
+
+  async 'a run ends while the server is down, and reports when it is back'(team) {
+    await team.approve();
+    // The health check holds the run after each slot until the server is down.
+    const isDown = team.file('is-down');
+    const ended = team.execute([...APPLY, '--health', `until [ -e ${isDown} ]; do sleep 0.2; done`]);
+    await team.awaitJournal('"run":');
+    await team.stopServer();
+    writeFileSync(isDown, '');
+    await team.awaitJournal('"slot":2');
+    await sleep(OUTAGE_MS);
+    await team.startServer();
+    assertExit(await ended, 0, /Warning:.*Uploaded the cluster/s);
+    assert.deepEqual([await team.cordoned(), (await team.record()).state], [['a', 'b'], 'applied']);
+  },
+
+  async 'a commit after an expired claim and an upload removes the nodes'(team) {
+    await team.approve();
+    const removal = `echo $RESTOW_NODE >> ${team.file('removed')}`;
+    assertExit(await team.execute([...APPLY, '--commit', '--emptied', removal]), 0);
+    await team.expireClaim();
+    await team.upload();
+    assertExit(await team.execute(['commit', '--yes']), 0);
+    assert.deepEqual(readFileSync(team.file('removed'), 'utf8').trim().split('\n').sort(), ['a', 'b']);
+    assert.equal((await team.record()).state, 'applied');
+  },
+
+  async "health and removal commands talk to the run's context"(team) {
+    await team.approve();
+    const config = JSON.parse(readFileSync(team.cluster.kubeconfig, 'utf8'));
+    const contexts = ['staging', 'production'].map((name) => ({ ...config.contexts[0], name }));
+    writeFileSync(team.file('both'), JSON.stringify({ ...config, contexts, 'current-context': 'staging' }));
+    const print = (what: string): string =>
+      `echo ${what} $(${binary('kubectl')} config current-context) >> ${team.file('contexts')}`;
+    const flags = ['--context', 'production', '--health', print('health'), '--emptied', print('removal')];
+    assertExit(await team.execute([...APPLY, ...flags], team.file('both')), 0);
+    const lines = readFileSync(team.file('contexts'), 'utf8').trim().split('\n');
+    assert.deepEqual(new Set(lines), new Set(['health production', 'removal production']));
+  },
+};
+
+export async function testServed(cases: Cases): Promise<void> {
+  const bed = new Bed();
+  try {
+    for (const [name, story] of Object.entries(STORIES))
+      await cases.run(`a server's plan: ${name}`, () =>
+        bed.play(SHOP, async (cluster) => {
+          const team = new Team(cluster, await freePort());
+          await team.settle();
+          await team.startServer();
+          await story(team).finally(() => team.stopServer());
+          return team.marks();
+        }),
+      );
+  } finally {
+    await bed.stop();
+  }
+}
