@@ -1,8 +1,8 @@
 /** Carries the stop switch and the service's rejections into the agent's run. */
 
+import { type ClaimedRun, ClaimKeeper, REVOKED } from '../claims/claim-keeper.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { Journal } from '../execute/journal/journal.ts';
-import { type ClaimedRun, ClaimKeeper, REVOKED } from './claim-keeper.ts';
 import { Ledger } from './ledger.ts';
 import type { Order } from './ledger-format.ts';
 import type { Service } from './service.ts';

@@ -3,17 +3,15 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../src/model/plan.ts';
 import { readPlan } from '../../src/model/read-plan.ts';
 import { errorLine } from '../../src/model/values/error-list.ts';
-import { drainedNodes, drainsFirst } from '../agent/approval/drains-first.ts';
 import type { Listed, Service } from '../agent/service.ts';
 import { revealed } from '../anonymous/pseudonyms.ts';
+import { drainedNodes, inClaimOrder } from '../claims/drains-first.ts';
 import { Failure } from '../terminal/failure.ts';
 
 /** @returns undefined if no plan is approved @throws Failure */
 export async function approvedPlan(service: Service): Promise<Listed | undefined> {
   const all = await service.allApproved(new AbortController().signal, false);
-  const drained = new Map<string, ReadonlySet<string>>();
-  for (const { id } of all.length > 1 ? all : []) drained.set(id, drainedNodes(await planOf(service, id)));
-  return drainsFirst(all, ({ id }) => drained.get(id) ?? new Set()).at(0);
+  return (await inClaimOrder(all, async (id) => drainedNodes(await planOf(service, id)))).at(0);
 }
 
 /** @throws Failure */

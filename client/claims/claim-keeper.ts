@@ -1,19 +1,23 @@
 /** Keeps the claim on a service's plan during its run, for the agent and for `restow apply --service`. */
 
+import { type ClaimEnd, ClaimLost, type Service } from '../agent/service.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { headline, reportOf } from '../execute/status/report.ts';
-import type { Order } from './ledger-format.ts';
-import { type ClaimEnd, ClaimLost, type Service } from './service.ts';
 
 export const CLAIM_S = 300;
 export const REVOKED = 'the service revoked the claim on the plan';
+export const ENDED_IN_CLUSTER = 'the run was ended in the cluster';
 const RENEW_MS = 30_000;
 /** The service's answer stays current for this long, so that a run need not ask for each of many nodes. */
 const CURRENT_MS = 1_000;
 
 /** A run and its claim. Claim number 0 stands for a plan that no service knows. */
-export type ClaimedRun = Pick<Order, 'plan' | 'claim' | 'run'>;
+export interface ClaimedRun {
+  readonly plan: string;
+  readonly claim: number;
+  readonly run: string;
+}
 
 export function progressText(journal: Journal | undefined): string {
   return journal === undefined ? 'starting' : headline(reportOf(journal, true, undefined));

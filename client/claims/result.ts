@@ -1,9 +1,36 @@
-/** A script may reboot a node once its plan is applied, so the cluster decides that, and not the run's own account. */
+/**
+ * The result of a claimed plan, for every executor. A script may reboot a node once its plan is applied, so the cluster
+ * decides that, and not the run's own account.
+ */
+
 import type { Pod } from 'kubernetes-types/core/v1';
 import { someOf } from '../../src/planning/report/wording.ts';
+import type { Result } from '../agent/service.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { listAll } from '../cluster/resources.ts';
 import { occupies } from '../execute/nodes/retention.ts';
+
+export interface Outcome {
+  readonly result: Result;
+  readonly reason?: string | undefined;
+}
+
+/** The outcome of a run that has these faults. Empty values are none. */
+export function outcomeOf(...faults: readonly (string | false | undefined)[]): Outcome {
+  const reason = faults.filter(Boolean).join('; ');
+  return reason ? { result: 'failed', reason } : { result: 'applied' };
+}
+
+/** The run's outcome, unless a node that the plan was asked to drain still serves. */
+export async function planOutcome(
+  kube: Kube,
+  ofRun: Outcome,
+  toDrain: readonly string[],
+  ignorePriorityBelow: number | undefined,
+): Promise<Outcome> {
+  const undrained = await whyUndrained(kube, toDrain, ignorePriorityBelow);
+  return undrained ? outcomeOf(undrained, ofRun.reason) : ofRun;
+}
 
 /** Names those of the nodes that are neither gone, nor empty and cordoned. */
 export async function whyUndrained(
