@@ -1,10 +1,9 @@
+import { MAX_SMALL_BYTES } from '../src/admission/load.ts';
 import { delaySeconds } from '../src/jobs/backoff.ts';
 import { runStep } from '../src/jobs/run-step.ts';
 import type { Runtime } from '../src/platform/platform.ts';
 import { dueTenants, requestBytes, type StepMessage, scheduleStep, takeDue } from '../src/store/due-jobs.ts';
 import { Turns } from './turns.ts';
-
-export const MAX_SMALL_BYTES = 200_000;
 
 /**
  * Runs job steps with the database as the queue. Tenants take turns step by step, and so do the jobs of each.

@@ -1,11 +1,13 @@
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
+import { isRead } from '../src/store/dialect.ts';
 
 const MAX_CACHED_STATEMENTS = 500;
 const USED_BYTES = `SELECT (page_count - freelist_count) * page_size AS bytes
   FROM pragma_page_count, pragma_freelist_count, pragma_page_size`;
 
-export function transaction<T>(sqlite: DatabaseSync, work: () => T): T {
-  sqlite.exec('BEGIN IMMEDIATE');
+/** @param onlyReads spares the write lock, for which a thread would block while another one writes */
+export function transaction<T>(sqlite: DatabaseSync, work: () => T, onlyReads = false): T {
+  sqlite.exec(onlyReads ? 'BEGIN' : 'BEGIN IMMEDIATE');
   try {
     const result = work();
     sqlite.exec('COMMIT');
@@ -38,6 +40,7 @@ export function asD1(sqlite: DatabaseSync): D1Database {
   function statement(sql: string, values: readonly unknown[]) {
     const execute = () => ({ success: true, results: rows(sql, values), meta });
     return {
+      sql,
       execute,
       bind: (...bound: unknown[]) => statement(sql, bound),
       all: () => attempt(execute),
@@ -53,8 +56,14 @@ export function asD1(sqlite: DatabaseSync): D1Database {
 
   return {
     prepare: (sql: string) => statement(sql, []),
-    batch: (statements: { execute(): unknown }[]) =>
-      attempt(() => transaction(sqlite, () => statements.map(({ execute }) => execute()))),
+    batch: (statements: { sql: string; execute(): unknown }[]) =>
+      attempt(() =>
+        transaction(
+          sqlite,
+          () => statements.map(({ execute }) => execute()),
+          statements.every(({ sql }) => isRead(sql)),
+        ),
+      ),
     exec: (sql: string) => attempt(() => sqlite.exec(sql)),
   } as unknown as D1Database;
 }

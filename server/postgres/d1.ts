@@ -1,6 +1,6 @@
 /** The part of D1's API that the store uses, on PostgreSQL. */
 import type pg from 'pg';
-import { READY_QUERY, SIZE_QUERY } from '../../src/store/dialect.ts';
+import { isRead, READY_QUERY, SIZE_QUERY } from '../../src/store/dialect.ts';
 import { BEGIN_WRITE, createPool, transaction } from './connection.ts';
 
 interface Query {
@@ -26,15 +26,15 @@ export function connectPostgres(url: string): Postgres {
   const [readers, writers] = [createPool(url, 6), createPool(url, 2)];
 
   async function execute(queries: readonly Query[]): Promise<pg.QueryArrayResult[]> {
-    const isRead = queries.every(({ sql }) => /^\s*select/i.test(sql));
+    const areReads = queries.every(({ sql }) => isRead(sql));
     const inOrder = async (client: pg.Pool | pg.PoolClient) => {
       const results: pg.QueryArrayResult[] = [];
       for (const query of queries)
-        results.push(await client.query({ ...translate(query), ...(!isRead && UNDER_LOCK) }));
+        results.push(await client.query({ ...translate(query), ...(!areReads && UNDER_LOCK) }));
       return results;
     };
     try {
-      if (!isRead) return await transaction(writers, BEGIN_WRITE, inOrder);
+      if (!areReads) return await transaction(writers, BEGIN_WRITE, inOrder);
       if (queries.length === 1) return await inOrder(readers);
       return await transaction(readers, 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY', inOrder);
     } catch (cause) {

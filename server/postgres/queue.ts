@@ -2,15 +2,16 @@
  * Job steps and cleanup on pg-boss. A job has at most one message, queued or active, and the replica that runs it
  * sends heartbeats. So a step of any length runs once. The store still knows what is due, and messages are hints.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type pg from 'pg';
 import { type Job, PgBoss } from 'pg-boss';
+import { MAX_SMALL_BYTES } from '../../src/admission/load.ts';
 import { delaySeconds } from '../../src/jobs/backoff.ts';
 import { runStep } from '../../src/jobs/run-step.ts';
 import { nextDue, recoverJob, requestBytes, type StepMessage, takeDue } from '../../src/store/due-jobs.ts';
 import { jobById } from '../../src/store/jobs.ts';
 import { openStore } from '../../src/store/tenant-store.ts';
-import { MAX_SMALL_BYTES } from '../job-queue.ts';
 import type { Scheduler, SchedulerParts } from '../scheduler.ts';
 import { createPool, SILENCE_MS } from './connection.ts';
 import { databaseError } from './d1.ts';

@@ -22,6 +22,7 @@ import {
   minimumSavingOf,
   NO_MOVES,
   planOf,
+  verdictInputs,
   whyWithdrawn,
 } from './stored.ts';
 import { type ClaimTerms, underLimits } from './terms.ts';
@@ -63,6 +64,12 @@ export async function judgeClaim(
   return broken.length > 0
     ? { holds: false, objection: `the deployment's options have changed: ${broken[0]}` }
     : { ...verdict, terms };
+}
+
+/** Like `verdictInputs`, for `judgeClaim` on a plan whose approval is not withdrawn. */
+export async function claimInputs(store: TenantStore, found: Judged): Promise<unknown> {
+  const { deployment } = found;
+  return [await verdictInputs(store, found), deployment.options, await optionDatesOf(store, deployment)];
 }
 
 /** @returns undefined if the plan's moves are no longer stored */

@@ -27,9 +27,6 @@ const TITLES: Readonly<Record<EventType, string>> = {
   'subscription.test': 'This is a test message from Restow',
 };
 
-/** The report on a larger cluster would hold up the sender, and with it a server's requests, for seconds. */
-const MAX_REPORTED_REPLICAS = 20_000;
-
 /** @param base the server's address for people, without a final slash */
 export async function chatMessage(
   store: TenantStore,
@@ -66,7 +63,7 @@ async function planDetails(store: TenantStore, type: EventType, name: string, id
 /** The headline, the worst risk, and any outage that the plan makes fatal. */
 async function reportLines(store: TenantStore, record: StoredDeploymentPlan): Promise<string[]> {
   const planned = await snapshotById(store, record.deployment, record.snapshot);
-  if (!planned || planned.replicas > MAX_REPORTED_REPLICAS) return [];
+  if (!planned) return [];
   const snapshotJson = await deploymentText(store, record.deployment, planned.digest);
   const planJson = await deploymentText(store, record.deployment, record.id);
   if (!snapshotJson || !planJson) return [];

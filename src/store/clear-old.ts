@@ -1,4 +1,5 @@
 import { FULL_RETENTION, type Retention } from './retention.ts';
+import { REVIEW_SUFFIX } from './review-cache.ts';
 
 const DAY = 24 * 3600 * 1000;
 
@@ -70,7 +71,7 @@ const RELEASED = `FROM released_texts ORDER BY rowid LIMIT ${BATCH}`;
 const COLLECT_TEXTS = [
   `DELETE FROM deployment_texts WHERE rowid IN (
     SELECT chunk.rowid FROM (SELECT * ${RELEASED}) AS t CROSS JOIN deployment_texts AS chunk
-    WHERE chunk.tenant = t.tenant AND chunk.deployment = t.deployment AND chunk.key = t.key
+    WHERE chunk.tenant = t.tenant AND chunk.deployment = t.deployment AND chunk.key IN (t.key, t.key || '${REVIEW_SUFFIX}')
       AND NOT EXISTS (SELECT 1 FROM deployment_snapshots WHERE tenant = t.tenant AND deployment = t.deployment AND digest = t.key)
       AND NOT EXISTS (SELECT 1 FROM deployments WHERE tenant = t.tenant AND id = t.deployment AND options = t.key)
       AND NOT EXISTS (SELECT 1 FROM deployment_plans WHERE tenant = t.tenant AND id = t.key AND pruned = 0))`,

@@ -45,3 +45,7 @@ export function unindexed(column: unknown): SQL {
 export function failUnless(condition: SQL): SQL {
   return sql`"json"(CASE WHEN ${condition} THEN '1' ELSE 'unmet' END)`;
 }
+
+export function isRead(query: string): boolean {
+  return /^\s*select/i.test(query);
+}

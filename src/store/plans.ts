@@ -3,7 +3,7 @@ import { decompress } from './compression.ts';
 import { matching } from './rows.ts';
 import { askedBodies, plans } from './schema/plans.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
-import { insertText, selectChunks } from './texts.ts';
+import { admitText, insertText, selectChunks } from './texts.ts';
 
 /** The plan cache in D1. Each function is one round trip, and leaves database errors to its caller. */
 
@@ -45,6 +45,7 @@ async function readPlan(store: TenantStore, condition: SQL): Promise<StoredPlan 
     db.select({ id: plans.id, questionDigest: plans.questionDigest }).from(plans).where(where),
     selectChunks(store, { questionDigest: sql`(SELECT question_digest FROM plans WHERE ${where})` }),
   ]);
+  await admitText(store, chunks);
   return plan && chunks.length > 0 ? { ...plan, chunks: chunks.map(decompress) } : null;
 }
 

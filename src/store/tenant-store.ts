@@ -1,4 +1,6 @@
 import { type DrizzleD1Database, drizzle } from 'drizzle-orm/d1';
+import { type Load, withLoad } from '../admission/load.ts';
+import { isRead } from './dialect.ts';
 
 /**
  * Access to one tenant's rows. Every query takes it, and tables cannot be imported outside this folder, so a key
@@ -11,8 +13,18 @@ export interface TenantStore {
   readonly reach?: { readonly actor: string; readonly deployments: readonly string[] } | undefined;
 }
 
-export function openStore(db: D1Database, tenant: string): TenantStore {
-  return { db: drizzle(db), tenant };
+/** @param load is charged with the texts that the store reads, and learns of its writes */
+export function openStore(db: D1Database, tenant: string, load?: Load): TenantStore {
+  if (!load) return { db: drizzle(db), tenant };
+  load.tenant = tenant;
+  const watched: Pick<D1Database, 'prepare' | 'batch'> = {
+    prepare(query) {
+      if (!isRead(query)) load.commit();
+      return db.prepare(query);
+    },
+    batch: (statements) => db.batch(statements),
+  };
+  return { db: withLoad(drizzle(watched as D1Database), load), tenant };
 }
 
 /** A statement for `store.db.batch`, which is atomic. */

@@ -1,12 +1,14 @@
 /** How much of a plan was applied by a run that failed or was rejected. It is read from snapshots, so it serves every executor. */
+
 import { z } from '@hono/zod-openapi';
 import { coverageOf } from '../../approval/coverage.ts';
 import { occupiedNodes } from '../../model/snapshot/placement.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
 import { remainingSlots } from '../../planning/remaining-moves.ts';
 import type { Solved } from '../../planning/solve-request.ts';
 import { movesOf } from '../../rules/slot-check.ts';
 import type { StoredDeploymentPlan } from '../../store/deployment-plans.ts';
-import { type KnownDeployment, latestSnapshot, snapshotAfter } from '../../store/deployments.ts';
+import { type StoredSnapshot, snapshotAfter } from '../../store/deployments.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
 
 /** A later snapshot says more about the cluster's own changes than about the run. */
@@ -23,15 +25,17 @@ export const RunOutcome = z
       'The first snapshot after a run that failed or was rejected, compared with the plan. Absent if none came within an hour.',
   });
 
-export async function outcomeOf(
+/** The snapshot that shows how far a plan's run has come, if the run has failed or was rejected. */
+export async function snapshotAfterRun(
   store: TenantStore,
-  { deployment, plan: { state, claim, changedAt } }: KnownDeployment & { plan: StoredDeploymentPlan },
-  { request, plan }: Solved,
-): Promise<z.infer<typeof RunOutcome> | undefined> {
+  { deployment, state, claim, changedAt }: StoredDeploymentPlan,
+): Promise<StoredSnapshot | undefined> {
   if ((state !== 'failed' && state !== 'rejected') || claim === null) return undefined;
-  const snapshot = await snapshotAfter(store, deployment.id, changedAt);
-  if (!snapshot || snapshot.createdAt > changedAt + WITHIN_MS) return undefined;
-  const after = await latestSnapshot(store, { deployment, snapshot });
+  const snapshot = await snapshotAfter(store, deployment, changedAt);
+  return snapshot && snapshot.createdAt <= changedAt + WITHIN_MS ? snapshot : undefined;
+}
+
+export function outcomeOf({ request, plan }: Solved, after: Snapshot): z.infer<typeof RunOutcome> {
   const inUse = occupiedNodes(after);
   return {
     emptied: coverageOf(plan, request.snapshot).nodesToEmpty.filter((node) => !inUse.has(node)),

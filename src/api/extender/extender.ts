@@ -1,5 +1,6 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import { loadOf } from '../../admission/load.ts';
 import {
   type ExtenderArgs,
   type FilterResult,
@@ -139,6 +140,8 @@ async function ask(
     log({ level: 'warn', request: context.get('requestId'), ...faultOf(error) });
     return { outcome: 'unavailable' };
   };
+  // The scheduler waits only two seconds, so this request must wait neither for a thread nor for memory.
+  loadOf(context.req.raw)?.commit();
   const read = async (limit: number) =>
     readExtenderArgs(readObject(await readBytes(context.req.raw, limit, SIZE_ADVICE)));
   const address = context.req.param('endpointId') ?? '';

@@ -1,5 +1,6 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import { ServerBusy } from '../../admission/load.ts';
 import { databaseFault } from '../../store/fault.ts';
 import { NewerData } from '../../store/newer-data.ts';
 import type { AppEnv } from '../openapi/operation.ts';
@@ -21,8 +22,9 @@ export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, '
     problemResponse(problemBody('not-found', `No route matches ${context.req.path.slice(0, 200)}.`)),
   );
   app.onError((thrown, context) => {
-    const error =
-      thrown instanceof NewerData ? new RequestProblem('database-unavailable', thrown.message) : thrown;
+    if (thrown instanceof ServerBusy && context.req.raw.signal.aborted)
+      return new Response(null, { status: CLIENT_CLOSED_REQUEST });
+    const error = asProblem(thrown);
     if (error instanceof RequestProblem) {
       if (error.cause) log({ level: 'error', request: context.get('requestId'), ...faultOf(error.cause) });
       context.set('refusal', error.refusal);
@@ -36,6 +38,18 @@ export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, '
     if (databaseFault(error) !== null) return databaseUnavailable(error, context, log);
     return internalError(error, context, log);
   });
+}
+
+/** Refused callers are told to wait between these seconds, so that they do not all return at once. */
+const BUSY_SECONDS = { least: 2, most: 10 };
+let refusals = 0;
+
+function asProblem(error: Error): Error {
+  if (error instanceof NewerData) return new RequestProblem('database-unavailable', error.message);
+  if (!(error instanceof ServerBusy)) return error;
+  const { least, most } = BUSY_SECONDS;
+  const headers = { 'Retry-After': String(least + (refusals++ % (most - least + 1))) };
+  return new RequestProblem('server-busy', problemKind('server-busy').example, { headers });
 }
 
 /** Only the log and the metrics see this status, which nginx introduced. */

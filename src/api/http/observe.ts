@@ -1,5 +1,6 @@
 import type { MiddlewareHandler } from 'hono';
 import { routePath } from 'hono/route';
+import { loadOf } from '../../admission/load.ts';
 import { databaseFault } from '../../store/fault.ts';
 import type { Actor, AppEnv } from '../context.ts';
 import type { RateLimit, Service } from '../service.ts';
@@ -7,7 +8,8 @@ import type { RateLimit, Service } from '../service.ts';
 /** Gives every request an ID, and logs one line for each response. */
 export function observe({ log, newId }: Pick<Service, 'log' | 'newId'>): MiddlewareHandler<AppEnv> {
   return async (context, next) => {
-    const [request, start] = [newId(), performance.now()];
+    const request = newId();
+    const start = loadOf(context.req.raw)?.state.startedAt ?? Date.now();
     context.set('requestId', request);
     await next();
     context.res.headers.set('Restow-Request-Id', request);
@@ -25,7 +27,7 @@ export function observe({ log, newId }: Pick<Service, 'log' | 'newId'>): Middlew
       status,
       tenant: actor?.tenant,
       caller: actor?.id,
-      durationMs: Math.round(performance.now() - start),
+      durationMs: Math.max(0, Date.now() - start),
       problem: problem?.code,
       claims: problem?.claims,
       cache: context.get('cache'),

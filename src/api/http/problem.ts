@@ -144,8 +144,8 @@ const KINDS = {
     status: 503,
     title: 'The server is busy',
     about:
-      'The large requests in progress fill the memory that the server has for them. Nothing was stored. Retry after `Retry-After` seconds.',
-    example: 'The server is reading too many large requests.',
+      'The request has waited 50 seconds for memory that other large requests hold. Nothing was stored. Retry after `Retry-After` seconds.',
+    example: 'Too many large requests are in progress.',
   },
   'issuer-unavailable': {
     status: 503,

@@ -1,5 +1,6 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import { loadOf } from '../../admission/load.ts';
 import { planLinks } from '../../events/links.ts';
 import { sha256 } from '../../model/canonical.ts';
 import { goodSecrets } from '../../store/former-secrets.ts';
@@ -11,6 +12,7 @@ import { openOutside } from '../../webhooks/outside.ts';
 import { isOneOf, secretOf } from '../../webhooks/secret.ts';
 import { type Outside, Unreadable, Untrusted } from '../../webhooks/source.ts';
 import { SOURCES, type SourceName } from '../../webhooks/sources.ts';
+import { countRequest } from '../auth/access.ts';
 import { parseForeign, readBytes } from '../http/body.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
@@ -83,18 +85,19 @@ export function webhooks(app: OpenAPIHono<AppEnv>, service: Service): void {
         'body-too-large',
         'invalid-input',
         'delivery-postponed',
+        'server-busy',
         'database-unavailable',
       ],
     },
     async (context) => {
       if (!service.db) throw new RequestProblem('database-unavailable', 'No database is bound.');
       const endpoint = await addressed(service.db, context.req.param('address') ?? '');
-      const limits = await service.limit?.(endpoint.id);
+      const limits = await countRequest(context, service, endpoint.id);
       if (limits && limits.remaining < 0)
         throw postponed('This endpoint has had too many deliveries.', limits.resetSeconds);
+      const store = openStore(service.db, endpoint.tenant, loadOf(context.req.raw));
       const alert = await readDelivery(context, endpoint, outside);
       if (alert === null) return context.body(null, 204);
-      const store = openStore(service.db, endpoint.tenant);
       const { id, outcome, job } = await deliver(store, endpoint, await hashed(alert), service);
       if (outcome === 'job') await wakeJobs(context, service);
       const plan = job === null ? undefined : await planIdOfJob(store, job);

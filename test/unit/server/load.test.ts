@@ -1,44 +1,62 @@
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { connect } from 'node:net';
+import { DatabaseSync } from 'node:sqlite';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { whenAdmitted } from '../../../client/planner/wire.ts';
 import snapshot from '../../../examples/hand/snapshot.json' with { type: 'json' };
+import { migrate } from '../../../server/database.ts';
+import { createNodeRuntime } from '../../../server/platform.ts';
 import { endSilentUploads } from '../../../server/silent-uploads.ts';
+import { asD1 } from '../../../server/sqlite-d1.ts';
+import { Load, withLoad } from '../../../src/admission/load.ts';
+import { readSettings } from '../../../src/platform/settings.ts';
 import { startTestServer } from './test-server.ts';
 
 const MIB = 2 ** 20;
 
-test('beyond the budget a large request gets 503, a small one passes, and our clients retry', async () => {
-  const problems = [];
-  const server = await startTestServer({ KEYS: 'off' }, { log: ({ problem }) => problems.push(problem) });
+test('large requests pass beside two slow uploads', { timeout: 180_000 }, async () => {
+  const server = await startTestServer({ KEYS: 'off' });
   onTestFinished(server.stop);
+  const url = (name) => `${server.url}/v1/deployments/${name}/snapshot`;
   const put = (name, body, headers = {}) =>
-    fetch(`${server.url}/v1/deployments/${name}/snapshot`, {
-      method: 'PUT',
-      headers: { 'Content-Type': 'application/json', ...headers },
-      body,
-    });
+    fetch(url(name), { method: 'PUT', headers: { 'Content-Type': 'application/json', ...headers }, body });
   const padded = (mebibytes) => JSON.stringify(snapshot) + ' '.repeat(mebibytes * MIB);
-  // This upload stays open. It is longer than the largest share by more than any buffer on the way holds.
-  const open = request(`${server.url}/v1/deployments/a/snapshot`, { method: 'PUT' });
-  await new Promise((written) => open.write(padded(63), written));
+  const slow = ['a', 'b'].map((name) => request(url(name), { method: 'PUT' }));
+  for (const open of slow) await new Promise((written) => open.write(padded(40), written));
   const large = gzipSync(padded(17));
-  for (const headers of [{ 'Content-Encoding': 'gzip' }, {}]) {
-    const refused = await put('b', large, headers);
-    expect([refused.status, Number(refused.headers.get('Retry-After')) > 0]).toEqual([503, true]);
-  }
-  expect((await put('c', padded(17))).status).toBe(503);
-  expect((await put('d', padded(1))).status).toBe(201);
+  const answers = await Promise.all([
+    put('c', large),
+    put('d', large, { 'Content-Encoding': 'gzip' }),
+    put('e', padded(17)),
+  ]);
+  const ends = await Promise.all(slow.map((open) => once(open.end(), 'response')));
+  expect(answers.map(({ status }) => status)).toEqual([201, 201, 201]);
+  expect(ends.map(([answer]) => answer.resume().statusCode)).toEqual([201, 201]);
+});
 
-  problems.length = 0;
-  const repeated = whenAdmitted(() => put('e', large));
-  await vi.waitFor(() => expect(problems).toContain('server-busy'), 60_000);
-  const [answer] = await once(open.end(), 'response');
-  expect([answer.resume().statusCode, (await repeated).status]).toEqual([201, 201]);
+test('a request that waits in vain gets 503, frees its key, and our clients retry', async () => {
+  const sqlite = new DatabaseSync(':memory:');
+  migrate(sqlite);
+  const settings = readSettings({ KEYS: 'off' });
+  const runtime = createNodeRuntime({ db: asD1(sqlite), settings, threads: 1, log: () => {} });
+  onTestFinished(runtime.close);
+  const statuses = [];
+  const answer = await whenAdmitted(async () => {
+    const load = new Load({ resize: async () => statuses.length > 0 });
+    const sent = new Request('http://localhost/v1/jobs', {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/json', 'Idempotency-Key': 'a' },
+      body: JSON.stringify({ snapshot }) + ' '.repeat(MIB),
+    });
+    const response = await runtime.fetch(withLoad(sent, load));
+    statuses.push(response.status);
+    return response;
+  });
+  expect([statuses, answer.headers.get('Idempotent-Replayed')]).toEqual([[503, 202], null]);
 });
 
 test('a silent upload gets 408, but a steady one and a slow answer go on', async () => {

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
 /** RESTOW_BIN selects an installed package in place of the checkout. */
-const BIN = process.env['RESTOW_BIN'] ?? join(import.meta.dirname, '../../../client/kubectl-restow.ts');
+export const BIN =
+  process.env['RESTOW_BIN'] ?? join(import.meta.dirname, '../../../client/kubectl-restow.ts');
 
 interface ServeOptions {
   port: number;

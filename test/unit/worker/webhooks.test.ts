@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import snapshot from '../../../examples/hand/snapshot.json';
-import { answerDeferredAlerts } from '../../../src/api/webhooks/deferred.ts';
+import { answerDeferredAlert, deferredAlerts } from '../../../src/api/webhooks/deferred.ts';
+import { openStore } from '../../../src/store/tenant-store.ts';
 import { SOURCE_NAMES, SOURCES } from '../../../src/webhooks/sources.ts';
 import { NOW, TOPIC } from '../webhooks/senders.ts';
 import { endJobs } from './end-jobs.ts';
@@ -109,7 +110,9 @@ test.each([
   const counts = [];
   for (const pause of [HOUR / 4, HOUR, 2 * HOUR]) {
     clock.now += pause;
-    await answerDeferredAlerts(service.db as D1Database, service);
+    const db = service.db as D1Database;
+    for (const alert of await deferredAlerts(db, service.now()))
+      await answerDeferredAlert(openStore(db, alert.endpoint.tenant), service, alert);
     counts.push((await jobs()).length);
   }
   expect(counts).toEqual(expected);

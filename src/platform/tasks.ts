@@ -1,0 +1,37 @@
+/** Background work that loads a snapshot. A host runs it like a request: within its memory, and on a thread that suits its size. */
+import type { Load } from '../admission/load.ts';
+import type { Service } from '../api/service.ts';
+import { answerDeferredAlert } from '../api/webhooks/deferred.ts';
+import { chatMessage } from '../events/chat-message.ts';
+import { openStore, type TenantStore } from '../store/tenant-store.ts';
+
+/** Their arguments and results can be sent between threads. */
+const TASKS = {
+  answerDeferredAlert,
+  chatMessage: (store: TenantStore, _: Service, ...args: AfterStore<typeof chatMessage>) =>
+    chatMessage(store, ...args),
+};
+
+type AfterStore<Task> = Task extends (store: TenantStore, ...args: infer Args) => unknown ? Args : never;
+type Tasks = typeof TASKS;
+
+export type Task = {
+  [Name in keyof Tasks]: {
+    name: Name;
+    tenant: string;
+    args: AfterStore<Tasks[Name]> extends [Service, ...infer Args] ? Args : never;
+  };
+}[keyof Tasks];
+
+export type TaskResult<Given extends Task> = Awaited<ReturnType<Tasks[Given['name']]>>;
+
+export type RunTask = <Given extends Task>(task: Given) => Promise<TaskResult<Given>>;
+
+export function runTask<Given extends Task>(
+  db: D1Database,
+  service: Service,
+  { name, tenant, args }: Given,
+  load?: Load,
+): Promise<TaskResult<Given>> {
+  return Reflect.apply(TASKS[name], undefined, [openStore(db, tenant, load), service, ...args]);
+}
