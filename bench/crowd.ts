@@ -19,7 +19,7 @@ import { writeDump } from './lib/generated-dump.ts';
 
 const NODES = 3000;
 /** A dump of this many nodes has just over 50 MiB. */
-const DUMP_NODES = 158;
+const DUMP_NODES = 216;
 /** A slow sender keeps back this many bytes, and sends one a second. */
 const KEPT_BACK = 10_000;
 /** What Node chooses in a container of 2 GiB. */

@@ -1,6 +1,7 @@
-import { drawKey } from '../src/api/auth/new-key.ts';
-import { addKey } from '../src/store/keys.ts';
+import { drawKey, readKey } from '../src/api/auth/new-key.ts';
+import { addKey, findKey } from '../src/store/keys.ts';
 import { openStore } from '../src/store/tenant-store.ts';
+import type { KeyStatus } from './own-key.ts';
 import { openStorage } from './storage.ts';
 
 /** Creates an admin key in a data folder, or else in the PostgreSQL database at a URL. A server may be running on it. */
@@ -27,4 +28,11 @@ export async function addAdminKey(db: D1Database, tenant: string): Promise<strin
     }),
   ]);
   return key;
+}
+
+export async function keyStatus(db: D1Database, key: string): Promise<KeyStatus> {
+  const given = await readKey(key);
+  const stored = given && (await findKey(db, given.id));
+  if (!stored) return 'unknown';
+  return stored.revokedAt === null && stored.secretHash === given.hash ? 'valid' : 'withdrawn';
 }

@@ -16,7 +16,7 @@ export function tenant(app: OpenAPIHono<AppEnv>): void {
       scope: 'admin',
       summary: 'Delete a tenant',
       description:
-        "Permanently deletes all data and keys of the caller's tenant. The name in the URL confirms the request and must match `GET /v1/me`.",
+        "Deletes all data and keys of the caller's tenant. They remain in the operator's backups, and on Cloudflare for 30 days in D1's history. The name in the URL confirms the request and must match `GET /v1/me`.",
       request: {
         params: z.object({
           tenant: z.string().meta({ example: 'acme' }),

@@ -96,6 +96,11 @@ test('the database remembers its retention, and restore revokes its keys', async
     startServer({ host: '127.0.0.1', port: 0, data: '', database, threads: 1, env, log: () => {} });
   const first = await start({ RETENTION: 'full audit=forever' });
   const old = await first.createAdminKey('team');
+  expect(await restow('restore', '--database', database)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('server is using this database'),
+  });
+  expect(await first.keyStatus(old)).toBe('valid');
   await first.close();
   const restored = await restow('restore', '--database', database);
   const second = await start();
@@ -105,6 +110,14 @@ test('the database remembers its retention, and restore revokes its keys', async
   await second.close();
   expect([statuses, second.settings.retention]).toEqual([[401, 200], first.settings.retention]);
   expect(restored.err).toContain('tenant "team"');
+});
+
+test('a restore refuses an empty database, with or without tables', async () => {
+  const database = await createDatabase();
+  const refusal = { code: 1, out: '', err: expect.stringContaining('is empty') };
+  expect(await restow('restore', '--database', database)).toMatchObject(refusal);
+  await (await openStorage({ data: '', database })).close();
+  expect(await restow('restore', '--database', database)).toMatchObject(refusal);
 });
 
 test('a remote database without TLS is refused, with the way to allow it', async () => {

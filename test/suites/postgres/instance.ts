@@ -16,18 +16,22 @@ export interface Instance {
   demote(): Promise<void>;
 }
 
+/** A program of Debian's PostgreSQL, or else one on the PATH. */
+export function program(name: string): string {
+  return join(globSync('/usr/lib/postgresql/*/bin').sort().at(-1) ?? '', name);
+}
+
 /**
- * A PostgreSQL server on a free loopback port, until this process ends. Its programs are Debian's, or on the PATH.
+ * A PostgreSQL server on a free loopback port, until this process ends.
  * @param isDurable whether commits wait for the disk
  */
-export async function startPostgres(isDurable = false): Promise<Instance> {
-  const bin = globSync('/usr/lib/postgresql/*/bin').sort().at(-1) ?? '';
+export async function startPostgres(isDurable = false, flags = ''): Promise<Instance> {
   const folder = mkdtempSync(join(tmpdir(), 'restow-postgres-'));
   // PostgreSQL refuses to run as root.
   const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
   if (user) chownSync(folder, user.uid, user.gid);
   const options = { ...user, cwd: folder, env: { ...process.env, PGDATA: join(folder, 'data') } };
-  const run = (program: string, ...args: string[]) => promisify(execFile)(join(bin, program), args, options);
+  const run = (name: string, ...args: string[]) => promisify(execFile)(program(name), args, options);
   writeFileSync(join(folder, 'password'), PASSWORD, { mode: 0o644 });
   await run(
     'initdb',
@@ -43,11 +47,11 @@ export async function startPostgres(isDurable = false): Promise<Instance> {
     'password',
   );
   const port = await freePort();
-  const settings = `-h 127.0.0.1 -p ${port} -k '' -c fsync=${isDurable}`;
+  const settings = `-h 127.0.0.1 -p ${port} -k '' -c fsync=${isDurable} ${flags}`;
   const control = (action: string) => run('pg_ctl', action, '-m', 'immediate', '-l', 'log', '-o', settings);
   await control('start');
   process.once('exit', () => {
-    execFileSync(join(bin, 'pg_ctl'), ['stop', '-m', 'immediate'], options);
+    execFileSync(program('pg_ctl'), ['stop', '-m', 'immediate'], options);
     rmSync(folder, { recursive: true });
   });
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withSslMode } from '../../../server/postgres/connection.ts';
+import { tlsSettings } from '../../../server/postgres/tls.ts';
 import { applyRules, readTrustedIssuers } from '../../../src/api/auth/trust.ts';
 
 const issuerWith = (claims: object) =>
@@ -29,14 +29,30 @@ test('a * that is not last is refused at the start', () => {
 });
 
 test.each([
-  ['db.example.com/restow', {}, '?sslmode=require&uselibpqcompat=true'],
-  ['/restow', { PGHOST: 'db.example.com' }, '?sslmode=require&uselibpqcompat=true'],
-  ['db.example.com/restow?sslmode=disable', {}, '?sslmode=disable'],
-  ['db.example.com/restow?sslmode=verify-full', {}, '?sslmode=verify-full'],
-  ['db.example.com/restow?sslrootcert=ca.pem', {}, '?sslrootcert=ca.pem'],
-  ['db.example.com/restow?sslmode=require', { PGSSLMODE: 'verify-full' }, '?sslmode=verify-full'],
-  ['127.0.0.1/restow', {}, ''],
-  ['%2Frun%2Fpostgresql/restow', {}, ''],
-])('the database %s with %j is opened with "%s"', (address, env, query) => {
-  expect(new URL(withSslMode(`postgres://${address}`, env)).search).toBe(query);
+  ['db.example.com/restow', {}, 'encrypted'],
+  ['/restow', { PGHOST: 'db.example.com' }, 'encrypted'],
+  ['db.example.com/restow?sslmode=disable', {}, 'plain'],
+  ['db.example.com/restow?sslmode=verify-full', {}, 'verified'],
+  ['db.example.com/restow?sslrootcert=package.json', {}, 'verified'],
+  ['db.example.com/restow?sslrootcert=system', {}, 'verified'],
+  ['db.example.com/restow?ssl=true', {}, 'verified'],
+  ['db.example.com/restow', { PGSSLMODE: 'require' }, 'encrypted'],
+  ['db.example.com/restow?sslmode=require', { PGSSLMODE: 'verify-full' }, 'verified'],
+  ['127.0.0.1/restow', {}, 'plain'],
+  ['%2Frun%2Fpostgresql/restow?sslmode=require', {}, 'plain'],
+])('the connection to %s with %j is %s', (address, env, kind) => {
+  const { attempts, connectionString } = tlsSettings(`postgres://${address}`, env);
+  const kinds = attempts.map((tls) =>
+    tls ? (tls.rejectUnauthorized && !tls.checkServerIdentity ? 'verified' : 'encrypted') : 'plain',
+  );
+  expect([kinds, new URL(connectionString).search]).toEqual([[kind], '']);
 });
+
+test.each([
+  'sslmode=on',
+  'sslmode=verify-ca',
+  'sslmode=require&sslrootcert=system',
+  'sslrootcert=missing.pem',
+])('a database URL with %s is refused', (query) =>
+  expect(() => tlsSettings(`postgres://db.example.com/restow?${query}`, {})).toThrow(RangeError),
+);

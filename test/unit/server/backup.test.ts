@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import {
   copyFileSync,
   mkdirSync,
@@ -8,10 +9,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import snapshot from '../../../examples/hand/snapshot.json' with { type: 'json' };
 import { openDatabase } from '../../../server/database.ts';
+import { provideOwnKey } from '../../../server/own-key.ts';
 import { startServer } from '../../../server/server.ts';
+import { openStorage } from '../../../server/storage.ts';
 import { harness } from '../client/cli/harness.ts';
 
 const { folder, restow } = harness();
@@ -57,14 +60,34 @@ test.each([
   await first.ask(old, 'PUT', 'deployments/shop/snapshot', snapshot);
   const plan = `deployments/shop/plans/${(await first.ask(old, 'POST', 'deployments/shop/plans', {})).id}`;
   expect((await first.ask(old, 'POST', `${plan}/approve`, {})).state).toBe('approved');
+  await first.ask(old, 'PUT', 'deployments/shop/approval-policy', { automatic: true, maxMoves: 9 });
+  const endpoint = await first.ask(old, 'POST', 'webhook-endpoints', {
+    source: 'cloudevents',
+    deployment: 'shop',
+  });
+  const chat = await first.ask(old, 'POST', 'subscriptions', {
+    url: 'https://chat.example.com/secret-path',
+    types: ['snapshot.stale'],
+  });
   await restow('backup', file, '--data', data);
   expect((await restow('restore', file, '--data', data)).err).toContain('another server is using');
   await first.close();
   copyFileSync(file, join(copied, 'restow.sqlite'));
   await expect(serve(copied)).rejects.toThrow('restow restore');
 
-  const key = (await restow('restore', file, '--data', data, ...flags)).out.trim();
+  const { out, err } = await restow('restore', file, '--data', data, ...flags);
+  for (const listed of [
+    'approval policy for shop',
+    `${endpoint.id} for shop`,
+    `${chat.id} for chat.example.com (`,
+  ])
+    expect(err).toContain(listed);
+  const key = out.trim();
   const second = await serve(data);
+  expect(await second.ask(key, 'GET', 'deployments/shop/approval-policy')).toMatchObject({
+    automatic: flags.length > 0,
+    maxMoves: 9,
+  });
   expect((await second.ask(old, 'GET', 'me')).status).toBe(statusOfOldKey);
   expect(await second.ask(key, 'GET', plan)).toMatchObject({
     state: 'lapsed',
@@ -109,4 +132,60 @@ test("a deleted tenant's names leave the file", async () => {
   expect((await server.ask(key, 'DELETE', 'tenants/team')).status).toBe(204);
   await server.close();
   expect(readFileSync(join(data, 'restow.sqlite')).includes('secret-project')).toBe(false);
+});
+
+test('the printed statements withdraw keys and policies', async () => {
+  const data = fresh();
+  const first = await serve(data);
+  const old = await first.createAdminKey('team');
+  await first.ask(old, 'PUT', 'deployments/shop/snapshot', snapshot);
+  await first.ask(old, 'PUT', 'deployments/shop/approval-policy', { automatic: true });
+  const sqlite = openDatabase(data);
+  sqlite.exec((await restow('restore', '--print-sql')).out);
+  sqlite.close();
+  expect((await first.ask(old, 'GET', 'me')).status).toBe(401);
+  const key = await first.createAdminKey('team');
+  expect((await first.ask(key, 'GET', 'deployments/shop/approval-policy')).automatic).toBe(false);
+});
+
+test('deleted rows leave the write-ahead log of a database that stays open', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const data = fresh();
+  const { db, close } = await openStorage({ data });
+  const holders = () => readdirSync(data).filter((name) => readFileSync(join(data, name)).includes('canary'));
+  await db.exec("CREATE TABLE notes (text); INSERT INTO notes VALUES ('canary'); DELETE FROM notes");
+  expect(holders()).toEqual(['restow.sqlite-wal']);
+  vi.advanceTimersByTime(30_000);
+  expect(holders()).toEqual([]);
+  close();
+});
+
+test('a server starts although it cannot recover its jobs', async () => {
+  const data = fresh();
+  const sqlite = openDatabase(data);
+  // As on a full disk, the write fails.
+  sqlite.exec('ALTER TABLE jobs RENAME lease_until TO missing');
+  sqlite.close();
+  expect((await fetch(`${(await serve(data)).url}/healthz`)).status).toBe(200);
+});
+
+test('git ignores the key file, which is replaced if unknown and not advised if revoked', async () => {
+  const repository = fresh();
+  const file = join(repository, 'restow-data', 'admin-key-db');
+  const start = async (server: Awaited<ReturnType<typeof serve>>) => {
+    const keys = { create: () => server.createAdminKey('local'), statusOf: server.keyStatus };
+    return provideOwnKey(file, server.url, keys, false);
+  };
+  await start(await serve(fresh()));
+  execFileSync('git', ['init', '-q'], { cwd: repository });
+  expect(execFileSync('git', ['status', '--porcelain'], { cwd: repository, encoding: 'utf8' })).toBe('');
+
+  const other = await serve(fresh());
+  expect(await start(other)).toContain('export RESTOW_API_KEY');
+  const key = readFileSync(file, 'utf8');
+  const admin = await other.createAdminKey('local');
+  expect((await other.ask(admin, 'DELETE', `keys/key_${key.split('_')[1]}`)).status).toBeLessThan(300);
+  expect(await start(other)).toMatch(/^[^$]*no longer valid[^$]*$/);
+  expect(readFileSync(file, 'utf8')).toBe(key);
 });

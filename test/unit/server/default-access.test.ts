@@ -24,7 +24,8 @@ const STARTS = {
 test.each(Object.entries(STARTS))('%s admits only the holder of its private key', async (_, argumentsFor) => {
   const [folder, PORT] = [scratch(), `${await freePort()}`];
   const STATE = join(folder, 'data');
-  const child = spawn(process.execPath, argumentsFor(PORT, STATE), { env: { ...process.env, PORT, STATE } });
+  const env = { ...process.env, PORT, STATE, EVENT_HOSTS: 'localhost' };
+  const child = spawn(process.execPath, argumentsFor(PORT, STATE), { env });
   onTestFinished(async () => void (child.kill() && (await once(child, 'exit'))));
   let log = '';
   for (const output of [child.stdout, child.stderr])
@@ -41,6 +42,12 @@ test.each(Object.entries(STARTS))('%s admits only the holder of its private key'
   ]);
 
   const direct = `http://127.0.0.1:${PORT}`;
+  const subscribed = await fetch(`${direct}/v1/subscriptions`, {
+    method: 'POST',
+    headers: { Authorization: `Bearer ${key}`, 'Content-Type': 'application/json' },
+    body: JSON.stringify({ url: 'http://localhost:9099/' }),
+  });
+  expect(subscribed.status).toBe(201);
   const viaNginx = await nginx(
     folder,
     (address) => `server { listen ${address}; location / { proxy_pass ${direct}; proxy_http_version 1.1; } }`,
@@ -64,9 +71,10 @@ test.each(Object.entries(STARTS))('%s admits only the holder of its private key'
 test('the key is made once, and only a terminal sees it', async () => {
   const file = join(scratch(), "ann's data", 'admin-key');
   const create = vi.fn(async () => 'rsk_secret');
+  const keys = { create, statusOf: async () => 'valid' as const };
   const [logged, shown] = [
-    await provideOwnKey(file, 'http://here', create, false),
-    await provideOwnKey(file, 'http://here', create, true),
+    await provideOwnKey(file, 'http://here', keys, false),
+    await provideOwnKey(file, 'http://here', keys, true),
   ];
   expect(create).toHaveBeenCalledOnce();
   expect(logged).not.toContain('rsk_secret');

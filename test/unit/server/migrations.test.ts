@@ -26,6 +26,13 @@ test('a migration that is named additive only adds tables and optional columns',
   expect(names.filter((name) => isAdditive(name) && !onlyAdds(read(name)))).toEqual([]);
 });
 
+test('the chart names the last migration for which earlier servers must stop', () => {
+  const last = migrationNames('postgres').findLast((name) => !isAdditive(name));
+  expect(readFileSync('charts/restow/templates/server.yaml', 'utf8')).toContain(
+    `$schema := "${last?.replace('.sql', '')}"`,
+  );
+});
+
 test('a later migration is accepted only if it is additive', () => {
   expect(pendingMigrations(['1_a.sql'], ['1_a.sql', '2_b_additive.sql'])).toEqual([]);
   expect(() => pendingMigrations(['1_a.sql'], ['1_a.sql', '2_b_additive.sql', '3_c.sql'])).toThrow('3_c.sql');
