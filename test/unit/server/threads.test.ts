@@ -68,7 +68,7 @@ test('from an alert to a claim, the main thread parses no large snapshot', { tim
   const statuses = [
     (await ask('GET', scoresUrl)).status,
     (await ask('POST', `${planUrl}/approve`, { review: review.json.tag })).status,
-    (await ask('POST', `${planUrl}/claims`, {})).status,
+    (await ask('POST', `${planUrl}/claims`, { seconds: 60 })).status,
     (await ask('GET', `${ROOT}/snapshot`)).status,
   ];
   expect([review.json.holds, ...statuses]).toEqual([true, 200, 200, 201, 200]);

@@ -69,7 +69,10 @@ test('a stored review follows uploads, decisions, options, the agent, the time a
       { objection: expect.stringContaining('options have changed') },
     ],
     [() => ask('PUT', '/options', {}), { saving: { perHour: '5' } }],
-    [() => ask('POST', `${plan}/claims`, {}), { holds: true, remaining: [{ moves: [{ to: 'b' }] }] }],
+    [
+      () => ask('POST', `${plan}/claims`, { seconds: 60 }),
+      { holds: true, remaining: [{ moves: [{ to: 'b' }] }] },
+    ],
   ];
   for (const [change, expected] of steps) {
     await change();

@@ -217,7 +217,11 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
         const text = await dryRun(
           'server.enabled=true,server.database.existingSecret=db,server.issuerCaSecret=ca,agent.enabled=true,agent.tokenAudience=restow',
         );
-        assert.match(text, /kind: Deployment\nmetadata: \{ name: restow-server.*\nspec:\n {2}replicas: 2/);
+        // No server of this schema runs yet, so none may run beside the new ones.
+        assert.match(
+          text,
+          /kind: Deployment\nmetadata:\n {2}name: restow-server\n(.*\n){3}spec:\n {2}replicas: 2\n {2}strategy: \{ type: Recreate/,
+        );
         assert.match(
           text,
           /kind: PodDisruptionBudget.*"RESTOW_DATABASE_URL"|"RESTOW_DATABASE_URL".*kind: PodDisruptionBudget/s,
