@@ -11,7 +11,7 @@ import type { ClusterNode } from './node.ts';
  * @param terms the workload's terms, including those of volumes and images
  * @returns undefined if a snapshot cannot express the result
  */
-export function countingNodes(
+export function spreadsAsScheduled(
   spread: PodRules['spread'],
   own: NodeDemands,
   terms: NodeDemands['terms'],
@@ -20,10 +20,10 @@ export function countingNodes(
   const isHonored = spread.some(({ nodeAffinityPolicy }) => nodeAffinityPolicy !== 'Ignore');
   if (!isHonored || JSON.stringify(own.terms) === JSON.stringify(terms)) return spread;
   // An ingress usually selects Linux, which every node meets. Its Service must not pin it for that.
-  const isFree = terms?.[0]?.matchExpressions?.some(isEntryBorder)
+  const acceptsEveryNode = terms?.[0]?.matchExpressions?.some(isEntryBorder)
     ? nodes.every((node) => isDemanded(node, own))
     : own.nodeSelector.size === 0 && own.terms === undefined;
-  if (isFree) return spread.map((constraint) => ({ ...constraint, nodeAffinityPolicy: 'Ignore' }));
+  if (acceptsEveryNode) return spread.map((constraint) => ({ ...constraint, nodeAffinityPolicy: 'Ignore' }));
   const isSame = nodes.every(
     (node) => !isDemanded(node, own) || isDemanded(node, { nodeSelector: own.nodeSelector, terms }),
   );

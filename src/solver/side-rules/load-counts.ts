@@ -1,6 +1,9 @@
 /**
- * Incremental check of the rule replica-load. It keeps the sum of what the callers in each place send, so a query costs
- * time in the callee's places and the slots in use, but not in the number of callers.
+ * Incremental check of the rule replica-load: under local routing, no replica may get more than `MOST_LOAD` times the
+ * mean load, or more than the busiest one has today. Under `node-local`, no further caller may lack a replica on its node.
+ *
+ * The check keeps the sum of what the callers in each place send, so a query costs time in the callee's places and
+ * the slots in use, but not in the number of callers.
  */
 
 import type { LoadLimit, LocalRouting } from '../../model/problem/routing-form.ts';
@@ -21,6 +24,8 @@ const PLACES_PER_QUERY = 8;
 
 type Placed = (workload: number) => Counts;
 type Caller = LoadLimit['callers'][number];
+/** The end of a call at which a workload stands. */
+type Role = Caller | 'callee';
 
 /** The limits that look at the same kind of place. */
 export interface LoadRules {
@@ -46,8 +51,8 @@ export function loadRules(routing: LocalRouting | undefined): LoadRules[] {
 export class LoadCounts {
   readonly #problem: Problem;
   readonly #placeOf: Int32Array;
-  /** The loads that a workload sends to as `caller`, or else receives. */
-  readonly #rolesOf = new Map<number, { load: Load; caller: Caller | undefined }[]>();
+  /** The loads that a workload sends to or receives. */
+  readonly #rolesOf = new Map<number, { load: Load; role: Role }[]>();
   #queries = 0;
 
   constructor(problem: Problem, start: Start, { placeOf, zoneOf, limits }: LoadRules) {
@@ -58,11 +63,11 @@ export class LoadCounts {
     );
     for (const limit of limits) {
       const load = new Load(problem, limit, today, zoneOf);
-      for (const caller of [undefined, ...limit.callers]) {
-        const workload = caller?.workload ?? limit.callee;
-        for (const [place, count] of atStart(workload)) load.add(caller, place, 0, count);
+      for (const role of ['callee' as const, ...limit.callers]) {
+        const workload = role === 'callee' ? limit.callee : role.workload;
+        for (const [place, count] of atStart(workload)) load.add(role, place, 0, count);
         const roles = this.#rolesOf.get(workload) ?? [];
-        roles.push({ load, caller });
+        roles.push({ load, role });
         this.#rolesOf.set(workload, roles);
       }
     }
@@ -74,10 +79,12 @@ export class LoadCounts {
     return queries;
   }
 
+  /** Whether a limit depends on where the workload runs. */
   binds(workload: number): boolean {
     return this.#rolesOf.has(workload);
   }
 
+  /** Whether one replica of the group can move to the target in this slot. */
   may(group: number, target: number, slot: number): boolean {
     this.change(group, target, slot, 1);
     const holds = this.holds(group, target, slot);
@@ -101,12 +108,12 @@ export class LoadCounts {
     const from = this.#placeOf[this.#problem.groupNode[group]];
     const to = this.#placeOf[target];
     if (from === to) return;
-    for (const { load, caller } of this.#rolesOf.get(this.#problem.groupWorkload[group]) ?? [])
-      load.move(caller, from, to, slot, count);
+    for (const { load, role } of this.#rolesOf.get(this.#problem.groupWorkload[group]) ?? [])
+      load.move(role, from, to, slot, count);
   }
 }
 
-/** The sums of one limit. Where a method takes a caller, undefined stands for the callee. */
+/** The sums of one limit. */
 class Load {
   readonly #allowed: number;
   readonly #callees: number;
@@ -132,21 +139,21 @@ class Load {
     this.#reach = route === 'node-local' ? new Reach(nodes, today, callee, this.#replicas) : undefined;
   }
 
-  move(caller: Caller | undefined, from: number, to: number, slot: number, count: number): void {
+  move(role: Role, from: number, to: number, slot: number, count: number): void {
     while (this.#moves.length <= slot) this.#moves.push(0);
     this.#moves[slot] += count;
-    this.add(caller, from, slot, -count);
-    this.add(caller, to, slot, count);
+    this.add(role, from, slot, -count);
+    this.add(role, to, slot, count);
   }
 
-  add(caller: Caller | undefined, place: number, slot: number, count: number): void {
-    if (caller) {
-      const load = count * Math.round(caller.share * WHOLE);
+  add(role: Role, place: number, slot: number, count: number): void {
+    if (role !== 'callee') {
+      const load = count * Math.round(role.share * WHOLE);
       this.#total += load;
       this.#sent.add(place, slot, load);
       if (this.#zoneOf) this.#sentInZone.add(this.#zoneOf[place], slot, load);
     } else this.#replicas.add(place, slot, count);
-    this.#reach?.add(caller, place, slot, count, this.#moves.length - 1);
+    this.#reach?.add(role, place, slot, count, this.#moves.length - 1);
   }
 
   holdsFrom(slot: number): boolean {
@@ -192,7 +199,7 @@ class Reach {
   readonly #replicas: Timelines;
   /** Callers by workload and node, and those that need a replica by node. */
   readonly #callers = new Timelines();
-  readonly #needy = new Timelines();
+  readonly #needingReplica = new Timelines();
   /** For each node that has such a caller but no replica: the last slot after which that is so. */
   readonly #strandedUntil = new Map<number, number>();
 
@@ -204,10 +211,11 @@ class Reach {
   }
 
   /** @param last no later slot has a move */
-  add(caller: Caller | undefined, node: number, slot: number, count: number, last: number): void {
-    if (caller) this.#addCaller(caller.workload, node, slot, count, last);
+  add(role: Role, node: number, slot: number, count: number, last: number): void {
+    if (role !== 'callee') this.#addCaller(role.workload, node, slot, count, last);
     let until = last;
-    while (until >= 0 && (this.#needy.at(node, until) <= 0 || this.#replicas.at(node, until) > 0)) until--;
+    while (until >= 0 && (this.#needingReplica.at(node, until) <= 0 || this.#replicas.at(node, until) > 0))
+      until--;
     if (until < 0) this.#strandedUntil.delete(node);
     else this.#strandedUntil.set(node, until === last ? Number.POSITIVE_INFINITY : until);
   }
@@ -218,11 +226,11 @@ class Reach {
 
   #addCaller(workload: number, node: number, slot: number, count: number, last: number): void {
     const key = workload * this.#nodes + node;
-    const excused = this.#today(this.#callee).has(node) ? 0 : (this.#today(workload).get(node) ?? 0);
+    const unservedToday = this.#today(this.#callee).has(node) ? 0 : (this.#today(workload).get(node) ?? 0);
     for (let at = slot, added = 0; at <= last; at++) {
-      const beyond = this.#callers.at(key, at) - excused;
+      const beyond = this.#callers.at(key, at) - unservedToday;
       const more = Math.max(0, beyond + count) - Math.max(0, beyond);
-      this.#needy.add(node, at, more - added);
+      this.#needingReplica.add(node, at, more - added);
       added = more;
     }
     this.#callers.add(key, slot, count);

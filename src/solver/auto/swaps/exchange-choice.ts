@@ -23,6 +23,12 @@ export interface Choice {
   readonly worth: number;
 }
 
+interface Candidate {
+  readonly choice: Choice;
+  /** Its saving, times the chance that its try succeeds. */
+  readonly expectedSaving: number;
+}
+
 export interface ExchangeBudget {
   /** The work units that the plan's whole saving is worth. */
   readonly units: number;
@@ -48,35 +54,38 @@ export function* mostPromising(
   const workPrice =
     ((saved + EXCHANGES.gapShare * gap) / units) * (1 + effort.spent / EXCHANGES.doublingWork);
   const failuresByPart = Map.groupBy(failedExchanges, ({ part }) => part);
-  let choice: Choice | undefined;
-  let most = 0;
-  /** @returns false if a limit on moves or slots refuses the exchange */
-  const consider = (exchange: NodeExchange): boolean => {
+  /** @param toBeat the highest expected saving so far */
+  const assess = (exchange: NodeExchange, toBeat: number): Candidate | 'not-worth-it' | 'over-limit' => {
     const { closed, opened, parts, spareMoves } = exchange;
-    if (spareMoves < 0 || (packing.isLimited && exchange.saving <= 0)) return false;
+    if (spareMoves < 0 || (packing.isLimited && exchange.saving <= 0)) return 'over-limit';
     const failures = failuresByPart.get(parts[0].index) ?? [];
     const tries = failures.filter(({ kind, isHopeless }) => kind === exchange.kind && !isHopeless).length;
     const saving = Math.min(exchange.saving, gap);
     const work = workOf(exchange, tries);
-    const least = Math.max(most, workPrice * work);
+    const needed = Math.max(toBeat, workPrice * work);
     packing.evaluations += failures.length;
-    if (work > left || exchange.saving > mostSaving) return true;
-    if (saving * chanceOf(exchange, Infinity, failures) <= least) return true;
-    if (!packing.mayEmpty(closed, opened)) return false;
+    if (work > left || exchange.saving > mostSaving) return 'not-worth-it';
+    if (saving * chanceOf(exchange, Infinity, failures) <= needed) return 'not-worth-it';
+    if (!packing.mayEmpty(closed, opened)) return 'over-limit';
     const fleet = [...open.members.filter((node) => !closed.includes(node)), ...opened];
-    if (!keepsTypes(problem.typeLimit, fleet)) return true;
+    if (!keepsTypes(problem.typeLimit, fleet)) return 'not-worth-it';
     const margin = marginOf(fleet);
-    const expected = saving * chanceOf(exchange, margin, failures);
-    if (expected > least) [choice, most] = [{ exchange, margin, tries, worth: saving / workPrice }, expected];
-    return true;
+    const expectedSaving = saving * chanceOf(exchange, margin, failures);
+    const choice = { exchange, margin, tries, worth: saving / workPrice };
+    return expectedSaving > needed ? { choice, expectedSaving } : 'not-worth-it';
   };
+  let leading: Candidate | undefined;
   for (const { draws, draw } of exchangeSources(context, problem, packing)) {
     let [counted, drawn] = [0, 0];
-    for (; counted < draws && drawn < DRAWS.mostWithRefused * draws; drawn++)
-      counted += Number(consider(draw()));
+    for (; counted < draws && drawn < DRAWS.mostWithRefused * draws; drawn++) {
+      const candidate = assess(draw(), leading?.expectedSaving ?? 0);
+      // A draw that a limit on moves or slots refuses is made again.
+      if (candidate !== 'over-limit') counted++;
+      if (typeof candidate === 'object') leading = candidate;
+    }
     yield drawn + fleets.takeWork() + packing.takeWork();
   }
-  return choice;
+  return leading?.choice;
 }
 
 /** An estimate of the work units of a try. */
