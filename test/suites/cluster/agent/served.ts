@@ -42,11 +42,11 @@ class Team extends Driver {
 
   constructor(cluster: Cluster, port: number) {
     super(cluster);
-    this.#data = this.file(`data-${port}`);
+    this.#data = this.inFolder(`data-${port}`);
     this.#port = port;
   }
 
-  file(name: string): string {
+  inFolder(name: string): string {
     return join(this.cluster.folder, name);
   }
 
@@ -61,7 +61,7 @@ class Team extends Driver {
     this.#adminKey = await createAdminKey(this.#data, 'shop');
     const executor = { name: 'executor', scopes: ['execute'] };
     this.#executorKey = (await this.#send<{ key: string }>('POST', '/v1/keys', executor)).key;
-    writeFileSync(this.file('executor.env'), `RESTOW_API_KEY=${this.#executorKey}`);
+    writeFileSync(this.inFolder('executor.env'), `RESTOW_API_KEY=${this.#executorKey}`);
   }
 
   async stopServer(): Promise<void> {
@@ -102,7 +102,7 @@ class Team extends Driver {
   }
 
   execute(args: readonly string[], kubeconfig = this.cluster.kubeconfig): Promise<Ended> {
-    const program = [`--env-file=${this.file('executor.env')}`, PROGRAM];
+    const program = [`--env-file=${this.inFolder('executor.env')}`, PROGRAM];
     return startClient(kubeconfig, [...args, '--service', this.#url], undefined, program).ended;
   }
 
@@ -137,7 +137,7 @@ const STORIES: Record<string, (team: Team) => Promise<void>> = {
   async 'a run ends while the server is down, and reports when it is back'(team) {
     await team.approve();
     // The health check holds the run after each slot until the server is down.
-    const isDown = team.file('is-down');
+    const isDown = team.inFolder('is-down');
     const ended = team.execute([...APPLY, '--health', `until [ -e ${isDown} ]; do sleep 0.2; done`]);
     await team.awaitJournal('"run":');
     await team.stopServer();
@@ -151,12 +151,12 @@ const STORIES: Record<string, (team: Team) => Promise<void>> = {
 
   async 'a commit after an expired claim and an upload removes the nodes'(team) {
     await team.approve();
-    const removal = `echo $RESTOW_NODE >> ${team.file('removed')}`;
+    const removal = `echo $RESTOW_NODE >> ${team.inFolder('removed')}`;
     assertExit(await team.execute([...APPLY, '--commit', '--emptied', removal]), 0);
     await team.expireClaim();
     await team.upload();
     assertExit(await team.execute(['commit', '--yes']), 0);
-    assert.deepEqual(readFileSync(team.file('removed'), 'utf8').trim().split('\n').sort(), ['a', 'b']);
+    assert.deepEqual(readFileSync(team.inFolder('removed'), 'utf8').trim().split('\n').sort(), ['a', 'b']);
     assert.equal((await team.record()).state, 'applied');
   },
 
@@ -164,12 +164,15 @@ const STORIES: Record<string, (team: Team) => Promise<void>> = {
     await team.approve();
     const config = JSON.parse(readFileSync(team.cluster.kubeconfig, 'utf8'));
     const contexts = ['staging', 'production'].map((name) => ({ ...config.contexts[0], name }));
-    writeFileSync(team.file('both'), JSON.stringify({ ...config, contexts, 'current-context': 'staging' }));
+    writeFileSync(
+      team.inFolder('both'),
+      JSON.stringify({ ...config, contexts, 'current-context': 'staging' }),
+    );
     const print = (what: string): string =>
-      `echo ${what} $(${binary('kubectl')} config current-context) >> ${team.file('contexts')}`;
+      `echo ${what} $(${binary('kubectl')} config current-context) >> ${team.inFolder('contexts')}`;
     const flags = ['--context', 'production', '--health', print('health'), '--emptied', print('removal')];
-    assertExit(await team.execute([...APPLY, ...flags], team.file('both')), 0);
-    const lines = readFileSync(team.file('contexts'), 'utf8').trim().split('\n');
+    assertExit(await team.execute([...APPLY, ...flags], team.inFolder('both')), 0);
+    const lines = readFileSync(team.inFolder('contexts'), 'utf8').trim().split('\n');
     assert.deepEqual(new Set(lines), new Set(['health production', 'removal production']));
   },
 };

@@ -107,6 +107,7 @@ export function approvalFacts(
   return {
     plan: id,
     empties: slots.flatMap(({ emptied }) => emptied),
+    moves: slots.flatMap(({ moves }) => moves).length,
     maxMoves,
     restarts: restarts.map(({ workload }) => workload.split(/[/.#]/)[1]),
   };

@@ -43,6 +43,7 @@ export const EXCEPTIONS = {
   pausesOnFailure: [RUNS, 'or if a pod is down or a limit would stay broken'],
   repaired: ['guides/apply.md', 'The run may therefore free fewer nodes than planned'],
   newOptions: ['guides/apply.md', "or breaks the deployment's current options, is not claimed"],
+  newLimit: ['guides/deployments.md', 'A limit that you set after the approval may shorten the run'],
   untold: ['guides/apply.md', '`rollback` and `abort` also work without the server'],
   force: [MAINTENANCE, 'Is evicted only with `--force`'],
   usedAsOwn: [RUNS, 'removes it only if it has moved pods to it'],

@@ -73,7 +73,13 @@ interface Facts {
   /** `node` is the one that is filled, cordoned or lost. */
   change: { change: Change; app: string; node: string };
   /** In approve mode. `restarts` has a workload once for each of its pods that the plan restarts. */
-  approved: { plan: string; empties: readonly string[]; maxMoves: number; restarts: readonly string[] };
+  approved: {
+    plan: string;
+    empties: readonly string[];
+    moves: number;
+    maxMoves: number;
+    restarts: readonly string[];
+  };
   rejected: { plan: string };
   claimed: { plan: string };
   /** The server is down, as it goes down and as a command begins. */

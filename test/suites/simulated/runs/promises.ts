@@ -336,6 +336,11 @@ export function isRefusedByOptions(history: History, { served }: Drawn): boolean
   );
 }
 
+/** Whether the deployment's limit on moves has fallen below those of the approved plan. */
+export function isCutByNewLimit(history: History, { served }: Drawn): boolean {
+  return (served?.changes.maxMoves ?? Infinity) < (history.last('approved')?.moves ?? 0);
+}
+
 function* finishes(history: History, drawn: Drawn): Iterable<Finding> {
   const { by, settings, windowMin, drained = [], apps } = drawn;
   const { untilRest } = history;
@@ -369,6 +374,7 @@ function* finishes(history: History, drawn: Drawn): Iterable<Finding> {
     {
       unsteered: straysToSource(history, drawn),
       newOptions: isRefusedByOptions(history, drawn),
+      newLimit: isCutByNewLimit(history, drawn),
       drainRefuses:
         by === 'drain' && !untilRest.since('command').has('run') && /Cannot drain/.test(exit.said),
       drainExclusion:

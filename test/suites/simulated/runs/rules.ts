@@ -6,6 +6,7 @@ import type { Entry, History } from './history.ts';
 import { CALLS, heldCalls, statedCalls } from './network.ts';
 import {
   failsToBegin,
+  isCutByNewLimit,
   isGivenUp,
   isRefusedByOptions,
   kindOf,
@@ -240,6 +241,7 @@ function* savesTheRest(history: History, drawn: Drawn): Iterable<Finding> {
     yield [
       'a planned node stays in use',
       {
+        newLimit: isCutByNewLimit(history, drawn),
         newOptions: isRefusedByOptions(history, drawn),
         repaired: hasFailed && (hosts(broken) || hosts(tied)),
         unsteered: straysToSource(history, drawn),

@@ -22,6 +22,13 @@ const refusing = (what: string, options: object, why: RegExp): Story =>
 export const SERVED_TERMS: readonly Story[] = [
   refusing('excludes a workload', { exclude: { workloads: ['shop/web'] } }, /shop\/web may not move/),
   refusing('keeps a node', { keep: { nodes: ['b'] } }, /b may not be removed/),
+  servedStory('the command keeps a limit on moves that was set after the approval', {}, async (operator) => {
+    await ask('PUT', '/options', { ...OPTIONS, maxMoves: 2 });
+    assert.equal(await operator.applyApproved(), 1);
+    operator.assertSaid(/The limit on moves allows 2 of the plan's 3 moves/);
+    assert.equal(operator.site.inUse.length, 3);
+    await operator.assertState(/^failed/);
+  }),
   servedStory('the command keeps a headroom that was set after the approval', {}, async (operator) => {
     await ask('PUT', '/options', { ...OPTIONS, headroom: { cpu: '75%' } });
     await operator.applyApproved();
