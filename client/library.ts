@@ -49,7 +49,10 @@ const checkSettings = structureOf(Settings, AMOUNT_RULES);
 
 /** `catalog` lets the plan add nodes: of the default types if true, otherwise of the given ones. */
 export type ReportSettings = Omit<Settings, 'catalog'> &
-  Pick<Permissions, 'spot' | 'arm' | 'restarts' | 'allowRecreate' | 'rightSize' | 'growth'> & {
+  Pick<
+    Permissions,
+    'spot' | 'arm' | 'restarts' | 'allowRecreate' | 'rightSize' | 'growth' | 'localRouting'
+  > & {
     catalog?: boolean | Settings['catalog'];
   };
 
@@ -88,7 +91,17 @@ function planPrepared(prepared: unknown): Promise<Plan> {
 export async function report(
   input: Input | string | AsyncIterable<Uint8Array> | object,
   options?: Options,
-  { catalog, spot, arm, restarts, allowRecreate, rightSize, growth, ...settings }: ReportSettings = {},
+  {
+    catalog,
+    spot,
+    arm,
+    restarts,
+    allowRecreate,
+    rightSize,
+    growth,
+    localRouting,
+    ...settings
+  }: ReportSettings = {},
 ): Promise<Report> {
   const [files, conversion] = inputsOf({ ...settings, ...(typeof catalog === 'object' && { catalog }) });
   const stated = holdsSnapshot(input) ? requestOf(input as Input, options) : undefined;
@@ -100,6 +113,7 @@ export async function report(
     restarts,
     allowRecreate,
     rightSize,
+    localRouting,
     growth: growthOf(growth),
   };
   const asked = { ...conversion, ...permissions, options: stated?.options ?? fullOptions(options) };

@@ -1,4 +1,12 @@
-import type { Balancer, Facts, MissedTargets, NamedNodes, NodeNeed } from '../../src/model/snapshot/facts.ts';
+import type {
+  Balancer,
+  Facts,
+  MissedTargets,
+  NamedNodes,
+  NodeNeed,
+  RoutingFacts,
+} from '../../src/model/snapshot/facts.ts';
+import type { RoutingPatch } from '../../src/model/snapshot/routing-patch.ts';
 import { type Copy, fields, list, type Rename, same } from './fields.ts';
 
 /** @param workload renames a reference to a workload */
@@ -36,5 +44,21 @@ export function factsCopy(rename: Rename, workload: Copy<string>): Copy<Facts> {
     rightSized: same,
     whatIf: same,
     growthPercent: same,
+    routing: fields<RoutingFacts>({
+      directCallers: workloads,
+      meshed: workloads,
+      ambiguous: workloads,
+      patchable: workloads,
+    }),
+    partlyCalled: workloads,
+    routingPatches: list(
+      fields<RoutingPatch>({
+        workload,
+        services: list(subject),
+        remedy: same,
+        removesHints: same,
+        savedPerHour: same,
+      }),
+    ),
   });
 }

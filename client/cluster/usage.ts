@@ -16,7 +16,9 @@ import { Failure } from '../terminal/failure.ts';
 import { type FlagValues, oneOf, UsageError, valueFlag } from '../terminal/flags.ts';
 import { listOptional } from './add-ons.ts';
 import { ApiError } from './api-error.ts';
+import { type Collected, collect } from './collect.ts';
 import type { Kube } from './kube.ts';
+import { ownSelector } from './own-selector.ts';
 import { ErrorStatus, query, withoutCredentials } from './prometheus.ts';
 
 export interface UsageSettings {
@@ -84,18 +86,27 @@ export async function recentUsageHistory(
   const known = kube.usageHistory;
   if (known?.settings === settings && performance.now() - known.at < DAY_MS / 24) return known.objects;
   let isWhole = true;
-  const objects = await usageHistory(settings, (text) => {
-    isWhole = false;
-    warn(text);
-  });
+  const objects = await usageHistory(
+    settings,
+    () => collect(kube),
+    (text) => {
+      isWhole = false;
+      warn(text);
+    },
+  );
   if (isWhole) kube.usageHistory = { settings, at: performance.now(), objects };
   return objects;
 }
 
 /** PodUsage objects. Unless Prometheus is the chosen source, a failed query is only a warning. @throws Failure */
-export async function usageHistory(settings: UsageSettings, warn: Warn): Promise<JsonRecord[]> {
-  const { source = 'auto', prometheus, windowMs = DEFAULT_WINDOW_MS, selector } = settings;
+export async function usageHistory(
+  settings: UsageSettings,
+  cluster: () => Collected | Promise<Collected>,
+  warn: Warn,
+): Promise<JsonRecord[]> {
+  const { source = 'auto', prometheus, windowMs = DEFAULT_WINDOW_MS } = settings;
   if (prometheus === undefined || (source !== 'auto' && source !== 'prometheus')) return [];
+  const selector = await ownSelector(prometheus, settings.selector, await cluster());
   const matchers = selector ? [selector] : [];
   const orWarn =
     (what: string) =>

@@ -20,6 +20,7 @@ export const RUN_FLAGS = {
   'accept-uncounted': switchFlag('for --add: leave out resources whose pods cannot be counted'),
   growth: valueFlag('FACTOR', "ask what this many times today's load would need and cost, such as 2"),
   'right-size': switchFlag('plan as if requests had been lowered to what usage allows'),
+  'local-routing': switchFlag('plan as if Services had been patched to keep traffic within zones'),
   spot: switchFlag('also allow spot nodes, for stateless workloads with several replicas'),
   arm: switchFlag('also allow new Arm nodes'),
   emptied: valueFlag('WHO', 'keep the nodes that karpenter or cluster-autoscaler cannot remove'),

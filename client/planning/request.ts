@@ -44,6 +44,7 @@ export async function readRequest(
       arm,
       growth,
       rightSize: values['right-size'],
+      localRouting: values['local-routing'],
       catalog: catalog === undefined ? undefined : true,
     },
     isFinal: true,

@@ -2,6 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { resourcePath } from '../../server/resources.ts';
+import { yamlText } from '../../src/input/yaml.ts';
+import { mergePatchOf, patchCommands } from '../../src/model/plan/routing-patches.ts';
+import type { RoutingPatch } from '../../src/model/snapshot/routing-patch.ts';
+import { refKey } from '../../src/model/snapshot.ts';
 import { oneLine } from '../../src/network/drawing.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { HOLD_ORDER, isAboutHolds } from '../../src/planning/report/holds.ts';
@@ -17,7 +21,12 @@ export function reportRenderer(
   if (output === 'report') return (report) => `${JSON.stringify(report, null, 2)}\n`;
   if (output === 'markdown') return markdownReport;
   if (output === 'patches')
-    return (report) => (report.plan.options.holdLocations ? affinitiesOf : patchesOf)(report);
+    return (report) => {
+      const { options, rules, facts } = report.plan;
+      const ofServices = (rules?.routingPatches ?? []).flatMap(servicePatchesOf).join('');
+      if (options.holdLocations) return affinitiesOf(report) + ofServices;
+      return (ofServices && !facts?.rightSized ? '' : patchesOf(report)) + ofServices;
+    };
   if (output !== 'html') return undefined;
   // A package ships the template. A checkout rebuilds it when its source has changed.
   const builder = resourcePath('scripts/assets.ts');
@@ -29,6 +38,17 @@ export function reportRenderer(
 
 function comment(line: string): string {
   return `# ${oneLine(line, 2_000)}\n`;
+}
+
+/** Each patch ends with the command that applies it, as a comment. */
+function servicePatchesOf(patch: RoutingPatch): string[] {
+  const [namespace] = refKey(patch.workload).split('/');
+  const { metadata, spec } = JSON.parse(mergePatchOf(patch));
+  const commands = patchCommands(patch);
+  return patch.services.map((name, i) => {
+    const document = { apiVersion: 'v1', kind: 'Service', metadata: { name, namespace, ...metadata }, spec };
+    return `---\n${yamlText(document)}${comment(commands[i])}`;
+  });
 }
 
 /** Each patch ends with its release, as a comment. */
@@ -46,11 +66,14 @@ function affinitiesOf({ holdPatches = [], warnings, plan }: Report): string {
 }
 
 /** The patches, after comments on what their evidence lacks. */
-function patchesOf({ steps, warnings }: Report): string {
+function patchesOf({ steps, warnings, localRouting, plan }: Report): string {
   const { changes = [], requires, notes = [] } = steps.find(({ id }) => id === 'right-size') ?? {};
   const comments = [
     ...(changes.length > 0 ? [] : [requires ?? 'No lower request saves a node.', ...notes]),
     ...warnings.filter(({ code }) => code.startsWith('usage-')).map(({ message }) => message),
+    ...(localRouting && !plan.rules?.routingPatches
+      ? ['Add --local-routing for the patches of Services.']
+      : []),
   ];
   return [...comments.map(comment), ...changes.map(({ patch }) => patch)].join('');
 }

@@ -111,6 +111,7 @@ const CATCHES: Partial<Record<Step['id'], string>> = {
   'one-cloud': 'its outage takes them down',
   'one-region': 'its outage takes them down',
   'one-zone': 'its outage takes them down',
+  'local-routing': 'patch the Services',
   'free-traffic': 'its price is unknown',
   'tainted-pool': 'later pods for them stay Pending',
 };

@@ -77,10 +77,32 @@ export function toRequest(sources: Sources, settings: RequestSettings): PlanRequ
 /** A catalog and manifests imply the permission to add nodes. */
 export function permissionsOf(
   { catalog: offered, manifests }: Pick<Sources, 'catalog' | 'manifests'>,
-  { catalog, spot, arm, rightSize, crossRegions, unpin, restarts, allowRecreate, growth }: RequestSettings,
+  {
+    catalog,
+    spot,
+    arm,
+    rightSize,
+    crossRegions,
+    unpin,
+    restarts,
+    allowRecreate,
+    growth,
+    localRouting,
+  }: RequestSettings,
 ): Permissions {
   const opens = offered ? true : (catalog ?? (manifests && true));
-  return { catalog: opens, spot, arm, rightSize, crossRegions, unpin, restarts, allowRecreate, growth };
+  return {
+    catalog: opens,
+    spot,
+    arm,
+    rightSize,
+    crossRegions,
+    unpin,
+    restarts,
+    allowRecreate,
+    growth,
+    localRouting,
+  };
 }
 
 /** The first half of `toRequest`, for callers that ask a live cluster for more before the permissions apply. */

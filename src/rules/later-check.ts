@@ -1,4 +1,5 @@
 /** Checks a whole plan on a later snapshot: for `check`, `apply --strict`, and a service's reviews, approvals and claims. */
+
 import { answerCheck, type CheckAnswer, MAX_VIOLATIONS } from '../model/check/answer.ts';
 import { checkRule } from '../model/check/index.ts';
 import { withCompliance } from '../model/compliance.ts';
@@ -11,6 +12,7 @@ import { Options, resolveOptions } from '../model/options.ts';
 import { bindingHolds } from '../model/plan/holds.ts';
 import { rebind } from '../model/plan/rebind.ts';
 import { nodesToRemove } from '../model/plan/removable.ts';
+import { unpatchedServices } from '../model/plan/routing-patches.ts';
 import type { Plan, PlanClaim } from '../model/plan.ts';
 import { isSavedPlan } from '../model/read-plan.ts';
 import { type PlanRequest, readPlanRequest } from '../model/read-request.ts';
@@ -59,6 +61,7 @@ export function laterCheck(
     request,
     verdict(answer) {
       const found = [
+        ...unpatchedServices(plan, current),
         ...(isWhole(plan) ? forbiddenRemovals(plan, current) : []),
         ...(answer.valid ? lossesWithinHolds(request, plan) : []),
       ];
@@ -102,9 +105,10 @@ function lossesWithinHolds({ snapshot, plan }: CheckRequest, whole: PlanClaim): 
   return checkRule('reserve', snapshot, options, { ...plan, holds: { workloads, unprotected: [] } });
 }
 
-/** The empty nodes that a whole plan neither uses nor removes, such as new ones. They count for its reserve. */
+/** The empty nodes that a whole plan neither uses nor removes, such as new ones. They count for its reserve, and for topology hints. */
 function idleSince(plan: PlanClaim, current: Snapshot): string[] {
-  if (!isWhole(plan) || !plan.options.reserve) return [];
+  if (!isWhole(plan)) return [];
+  if (!plan.options.reserve && !current.workloads.some(({ routing }) => routing === 'zone-hints')) return [];
   const named = new Set([...nodesToRemove(plan), ...targetNodes(plan), ...(plan.options.drain?.nodes ?? [])]);
   return [...new Set(billedNodes(current)).difference(occupiedNodes(current)).difference(named)];
 }
@@ -156,6 +160,7 @@ function claimFor(plan: PlanClaim, snapshot: Snapshot, idle: readonly string[]):
     slots,
     ...(reserve && { reserve: { ...reserve, nodes: toRent } }),
     ...(places && { room: places }),
+    ...(plan.facts?.unbilledHints && { facts: { unbilledHints: true } }),
     options: resolveOptions(snapshot, withExistingNames(snapshot, { ...given, keep })),
   };
 }

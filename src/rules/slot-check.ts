@@ -60,5 +60,7 @@ export function withCurrentSlots(slots: Slots, snapshot: Snapshot): { moves: Mov
 /** The rules that the slots would break in the current cluster, according to the independent checker. */
 export function brokenBy(slots: Slots, snapshot: Snapshot, options: Options): Violation[] {
   const plan = { slots: withCurrentSlots(slots, snapshot) };
-  return checkPlan(snapshot, resolveOptions(snapshot, options), plan).violations;
+  const { violations } = checkPlan(snapshot, resolveOptions(snapshot, options), plan);
+  // Topology hints depend on the nodes that the whole plan removes, and a run removes only those.
+  return violations.filter(({ rule }) => rule !== 'topology-hints');
 }

@@ -3,9 +3,11 @@
  * for all of it. Search, proof, minimum saving and the plan's figures read it here.
  */
 
+import { addedCharge } from '../model/bill/hint-charges.ts';
 import type { Charges } from '../model/plan/statement.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import { perObject } from '../model/values/memoized.ts';
+import { hintChangesAfter } from './bill/hint-changes.ts';
 import { evaluate, type Score } from './levels.ts';
 import { chargesAfter } from './plan/bill.ts';
 import { progressAfter } from './progress.ts';
@@ -106,7 +108,9 @@ export function billOfEnd(problem: Problem, { schedule, spare, held }: EndState)
   const [staying, bought] = [empty.filter((node) => !isNew(node)), empty.filter(isNew)];
   const billed = withNodesKept(problem, staying);
   const [before, after] = [chargesAfter(billed, EMPTY_SCHEDULE), chargesAfter(billed, schedule, bought)];
-  return { billed, staying, bought, before, after };
+  const hints = hintChangesAfter(problem, schedule, empty);
+  const traffic = hints.length > 0 && { traffic: (after.traffic ?? 0n) + addedCharge(hints) };
+  return { billed, staying, bought, before, after: { ...after, ...traffic } };
 }
 
 /** The problem in which these nodes are paid for throughout, like those that the options keep. */

@@ -5,7 +5,7 @@ import { Options } from '../../model/options.ts';
 import { Level, NodePrice, Plan, PlanClaim, Slot } from '../../model/plan.ts';
 import { readCheck } from '../../model/read-request.ts';
 import { Snapshot } from '../../model/snapshot.ts';
-import { expectedDigest } from '../../model/upgrade/digest.ts';
+import { asPlanned } from '../../model/upgrade/digest.ts';
 import { Violation } from '../../model/violation.ts';
 import { withPlannedEstimates } from '../../planning/prepare-snapshot.ts';
 import { withOptionsInFull } from '../../planning/settings/read.ts';
@@ -95,12 +95,8 @@ export function checks(app: OpenAPIHono<AppEnv>, { maxBodyBytes }: Pick<Service,
         withEchoedOptions(withPlannedEstimates(document), 'plan'),
         readCheck,
       );
-      const answer = checkWithWarnings(
-        snapshot,
-        options,
-        plan,
-        await expectedDigest(snapshot, options, plan),
-      );
+      const planned = await asPlanned(snapshot, options, plan);
+      const answer = checkWithWarnings(planned.snapshot, options, plan, planned.digest);
       return context.json<z.infer<typeof Check>>(answer);
     },
   );

@@ -44,7 +44,7 @@ const FILES = {
 const ADD =
   'Manifests as `helm template` or Kustomize print them. The answer says in `room` whether they fit. Needs a dump, and implies `makeRoom` and `catalog`.';
 
-const { addNamespace, catalog: __, growth, ...settings } = TEXT_FIELDS;
+const { addNamespace, catalog: __, growth, localRouting, ...settings } = TEXT_FIELDS;
 const { allowRecreate, rightSize, spot, arm } = settings;
 
 // Generated Python classes take these fields by position, so new ones go last.
@@ -72,6 +72,7 @@ export const ReportRequest = z
     network: z.unknown().optional().describe(FILES.network),
     config: z.unknown().optional().describe(FILES.config),
     growth,
+    localRouting,
   })
   .meta({
     id: 'ReportRequest',

@@ -8,6 +8,7 @@ import type { Balancer, Facts } from '../../model/snapshot/facts.ts';
 import { workloadKey } from '../../model/snapshot.ts';
 import { memoized } from '../../model/values/memoized.ts';
 import { TEMPORARY_PINS } from '../pins/reasons.ts';
+import type { Warnings } from '../warnings.ts';
 import type { PlacedWorkload } from '../workloads/workloads.ts';
 import { type DaemonNodes, isReleased, twoOf } from './daemon-nodes.ts';
 import type { Entries, Entry } from './entry-nodes.ts';
@@ -16,6 +17,9 @@ import { retentionOf } from './retention.ts';
 
 /** OpenShift holds egress addresses only on nodes with this label. */
 const EGRESS = 'k8s.ovn.org/egress-assignable';
+
+/** Begins the label of a need that comes from a missing permission. The resources follow. */
+export const UNREAD_LABEL = 'list ';
 
 const MAX_TITLE = 200;
 
@@ -100,7 +104,8 @@ export function balancerFacts(
   );
   const { chosen = [], needed = [] } = Object.groupBy(
     kept.filter(({ code }) => ['service', 'egress', 'ingress'].includes(code)),
-    ({ code, label }) => (code === 'service' && label !== 'externalIPs' ? 'chosen' : 'needed'),
+    ({ code, label }) =>
+      code === 'service' && label !== 'externalIPs' && !label?.startsWith(UNREAD_LABEL) ? 'chosen' : 'needed',
   );
   const nodesOf = (some: readonly DaemonNodes[]): Set<string> => new Set(some.flatMap(({ nodes }) => nodes));
   const reasons = chosen.length > 0 ? retainedOtherwise() : undefined;
@@ -124,6 +129,28 @@ export function balancerFacts(
     },
   );
   return { balancers, replaceableNodes };
+}
+
+/** Without the objects that select them, any node that a Service's other rules allow may be one that it needs. */
+export function unreadNodes(
+  entries: Entries,
+  nodes: readonly ClusterNode[],
+  warnings: Warnings,
+): DaemonNodes[] {
+  const byResources = Map.groupBy(entries.unread.keys(), (service) => entries.unread.get(service) as string);
+  return Array.from(byResources, ([resources, services]): DaemonNodes => {
+    for (const service of services) warnings.add('unread-selectors', resources, titleOf(service));
+    const mayServe = ({ name }: ClusterNode): boolean =>
+      services.some(
+        (service) => entries.ofService.get(service)?.some((entry) => entry.nodes.has(name)) ?? true,
+      );
+    return {
+      code: 'service',
+      daemon: firstAndMore(services.map((service) => titleOf(service).slice(0, MAX_TITLE))),
+      label: UNREAD_LABEL + resources,
+      nodes: nodes.flatMap((node) => (mayServe(node) && !isReleased(node) ? node.name : [])),
+    };
+  });
 }
 
 function titleOf(service: JsonRecord): string {

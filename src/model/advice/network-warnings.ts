@@ -1,7 +1,9 @@
 /** Warns of what a valid plan does to the application: to its calls, and to the load on its replicas. */
 
+import { isHarmless } from '../bill/hint-charges.ts';
 import type { CallFacts } from '../check/call-facts.ts';
 import type { CheckContext } from '../check/context.ts';
+import { emptyNodes, endState } from '../check/end-state.ts';
 import { callerLatency } from '../check/latency-excess.ts';
 import { bothPlacements, reachedBy } from '../check/network-effects.ts';
 import { busiestLoad, loadGroups, loadViolations, overload } from '../check/replica-load.ts';
@@ -11,6 +13,7 @@ import { countsForHints, hasTopologyHints } from '../network/topology-hints.ts';
 import { milliseconds, type PlanNetwork } from '../plan/network.ts';
 import type { Warning } from '../plan.ts';
 import { resourceUnits } from '../quantity.ts';
+import { isConverted } from '../snapshot/cluster-facts.ts';
 import { DEFAULT_LATENCY_FLOOR } from '../snapshot/keep-latency.ts';
 import { byName, countReplicas } from '../snapshot/placement.ts';
 import { type Snapshot, workloadKey } from '../snapshot.ts';
@@ -21,7 +24,8 @@ export function networkWarnings(snapshot: Snapshot, context: CheckContext, start
   const effects = context.network?.();
   return [
     ...overloadedReplicas(context),
-    ...nodeLocal(context),
+    // A converted cluster has borders instead.
+    ...(isConverted(snapshot) ? [] : nodeLocal(context)),
     ...slowMoveWarnings(context),
     ...changedHints(snapshot, context),
     ...(effects ? [...slowerCalls(effects, { ...context, ...started }), ...missedLatency(effects)] : []),
@@ -98,9 +102,15 @@ function nodeLocal({ deployment: { workloads, allCalls = [] }, replay }: CheckCo
 }
 
 /** Topology hints follow each zone's share of the CPU, which changes as nodes are removed. */
-function changedHints({ workloads, nodes }: Snapshot, { plan, recomputed }: CheckContext): Warning[] {
-  const hinted = workloads.filter(({ routing }) => routing === 'zone-hints');
-  if (hinted.length === 0) return [];
+function changedHints({ workloads, nodes }: Snapshot, context: CheckContext): Warning[] {
+  const { deployment: indexed, options, plan, replay, recomputed } = context;
+  if (!workloads.some(({ routing }) => routing === 'zone-hints')) return [];
+  const { hints = [] } = endState(indexed, options, replay, emptyNodes(indexed, options, plan, replay));
+  // Where traffic has a price, the effect is known exactly.
+  const unchanged = new Set(hints.filter(isHarmless).map(({ workload }) => workload));
+  const hinted = workloads.filter(
+    (each) => each.routing === 'zone-hints' && !unchanged.has(workloadKey(each)),
+  );
   const { placement, returnable, slots } = recomputed();
   const used = new Set(placement.flatMap((each) => Object.keys(each.nodes)));
   const left = new Set(plan.slots.flatMap(({ moves }) => moves.map(({ from }) => from)));
@@ -133,7 +143,7 @@ function changedHints({ workloads, nodes }: Snapshot, { plan, recomputed }: Chec
       const effect = isOff
         ? 'turns off the topology hints of'
         : 'may hand some replicas to other zones in the topology hints of';
-      const message = `The zones' shares of CPU change, so Kubernetes ${effect} ${subject}. More traffic then crosses zones than the plan counts${isOff ? '' : ', and the load can get uneven'}.`;
+      const message = `The zones' shares of CPU change, so Kubernetes ${effect} ${subject}. More traffic then crosses zones${isOff ? '' : ', and the load can get uneven'}.`;
       return [{ code: isOff ? 'hints-off' : 'hints-changed', subject, message }];
     })
     .sort((a, b) => byName(b.code, a.code) || byName(a.subject, b.subject));

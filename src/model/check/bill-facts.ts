@@ -1,6 +1,8 @@
 import { type Coverage, coveragesOf, type Instance, instanceOf } from '../bill/coverage.ts';
+import { type HintChanges, hintChangesIn } from '../bill/hint-charges.ts';
 import { tariffOf, trafficScale } from '../bill/tariff.ts';
 import { locationOf } from '../network/latency-table.ts';
+import type { Asked } from '../options/goals.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 import type { Network } from './network.ts';
 import type { TrafficFacts } from './traffic-facts.ts';
@@ -11,6 +13,8 @@ export interface BillFacts {
   readonly coverages: readonly Coverage[];
   /** By node; alike nodes share one object. Empty without commitments. */
   readonly instances: readonly (Instance | undefined)[];
+  /** Undefined unless a call with a price follows topology hints, and the plan's goal may remove nodes. */
+  readonly hints?: HintChanges | undefined;
   /** Undefined without traffic prices. */
   readonly traffic?: Pick<TrafficFacts, 'calls' | 'roundTrip'> & {
     /** Price of one GB each way between two locations. */
@@ -26,6 +30,7 @@ export function billFacts(
   nodes: readonly Node[],
   network: Network,
   traffic: () => Pick<TrafficFacts, 'calls' | 'roundTrip'>,
+  { makeRoom, rebalance }: Asked,
 ): BillFacts {
   const coverages = coveragesOf(snapshot.commitments);
   const known = new Map<string, Instance>();
@@ -40,5 +45,11 @@ export function billFacts(
   const names = new Map(nodes.map((node, index) => [network.of[index], locationOf(node)]));
   const { between } = tariffOf(snapshot);
   const price = (from: number, to: number): bigint => between(names.get(from) ?? '', names.get(to) ?? '');
-  return { coverages, instances, traffic: { ...traffic(), price, step: trafficScale(snapshot).price } };
+  const hints = makeRoom || rebalance ? undefined : hintChangesIn(snapshot);
+  return {
+    coverages,
+    instances,
+    hints,
+    traffic: { ...traffic(), price, step: trafficScale(snapshot).price },
+  };
 }

@@ -1,7 +1,8 @@
 import { callRoutes, type LocalRoute } from '../network/routes.ts';
+import type { RiseOnly } from '../options/rise-only.ts';
 import { resourceUnits } from '../quantity.ts';
 import { byName } from '../snapshot/placement.ts';
-import { refKey, type Snapshot } from '../snapshot.ts';
+import { type Call, refKey, type Snapshot } from '../snapshot.ts';
 import type { WorkloadFacts } from './facts.ts';
 
 /** A call whose workloads both have replicas. */
@@ -16,6 +17,7 @@ export interface CallFacts {
   readonly limit: number | undefined;
   readonly nearest: boolean;
   readonly route: LocalRoute | undefined;
+  readonly riseOnly?: RiseOnly | undefined;
 }
 
 /** Sorted by caller, then callee. */
@@ -23,6 +25,7 @@ export function callFacts(
   snapshot: Snapshot,
   workloads: readonly WorkloadFacts[],
   workloadIndex: ReadonlyMap<string, number>,
+  riseOnlyOf?: (call: Call) => RiseOnly | undefined,
 ): CallFacts[] {
   const routeOf = callRoutes(snapshot);
   return (snapshot.calls ?? [])
@@ -34,6 +37,7 @@ export function callFacts(
       limit: call.maxLatencyMicroseconds,
       nearest: call.reach === 'nearest',
       route: routeOf(call),
+      ...(riseOnlyOf && { riseOnly: riseOnlyOf(call) }),
     }))
     .filter(({ from, to }) => workloads[from].counts.length > 0 && workloads[to].counts.length > 0)
     .sort((a, b) => byName(a.subject, b.subject));

@@ -24,7 +24,11 @@ export function savingCurve({ plan, deployment: indexed, options, violationsOf }
   return (plan.savingCurve ?? []).flatMap((point, index): Violation[] => {
     const wrong = point.adds.filter((at) => at >= all.length || taken.size === taken.add(at).size);
     // Each binding of a witness is checked, so those of the whole plan may serve its parts.
-    const part = { ...partOf(all, taken), ...(plan.reserve && { reserve: plan.reserve }) };
+    const part = {
+      ...partOf(all, taken),
+      ...(plan.reserve && { reserve: plan.reserve }),
+      ...(plan.facts && { facts: plan.facts }),
+    };
     const spare = spareNodes(indexed, options, part).union(held);
     const replayed = replay(indexed, part);
     const { slots, before } = walkPrice(indexed, options, replayed, spare);

@@ -29,7 +29,7 @@ export function startedBy(
 ): Started | undefined {
   if (!makeRoom || !(given.calls?.length || given.paths?.length)) return undefined;
   const { snapshot, started } = withPlacedPods(given, plan);
-  const deployment = indexSnapshot(snapshot);
+  const deployment = indexSnapshot(snapshot, { makeRoom });
   const placed = new Set(started.map(({ workload }) => deployment.findWorkload(workload)));
   const hasTraffic = (deployment.allCalls ?? []).some(
     ({ from, to, stress }) => stress > 0n && (placed.has(from) || placed.has(to)),

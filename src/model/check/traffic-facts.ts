@@ -1,8 +1,9 @@
 import { longestRoundTrip } from '../network/longest-round-trip.ts';
 import type { LocalRoute } from '../network/routes.ts';
 import { type CommunicationScale, communicationScale } from '../options/communication-scale.ts';
+import type { RiseOnly } from '../options/rise-only.ts';
 import type { ResolvedOptions } from '../options.ts';
-import type { Snapshot } from '../snapshot.ts';
+import type { Call, Snapshot } from '../snapshot.ts';
 import { callFacts } from './call-facts.ts';
 import type { WorkloadFacts } from './facts.ts';
 import type { Network } from './network.ts';
@@ -16,6 +17,7 @@ export interface TrafficFacts {
     /** Whether each caller talks only to its nearest callee. */
     readonly isRouted: boolean;
     readonly route?: LocalRoute | undefined;
+    readonly riseOnly?: RiseOnly | undefined;
   }[];
   /** The round trip between two locations, in microseconds. An unknown one counts as the longest known. */
   roundTrip(from: number, to: number): number;
@@ -39,10 +41,18 @@ export function readTraffic(
   workloads: readonly WorkloadFacts[],
   workloadIndex: ReadonlyMap<string, number>,
   { delay }: Network,
+  riseOnlyOf?: (call: Call) => RiseOnly | undefined,
 ): TrafficFacts {
-  const calls = callFacts(snapshot, workloads, workloadIndex)
+  const calls = callFacts(snapshot, workloads, workloadIndex, riseOnlyOf)
     .filter(({ stress }) => stress > 0n)
-    .map(({ from, to, stress, nearest, route }) => ({ from, to, stress, isRouted: nearest, route }));
+    .map(({ from, to, stress, nearest, route, riseOnly }) => ({
+      from,
+      to,
+      stress,
+      isRouted: nearest,
+      route,
+      riseOnly,
+    }));
   const isOneWay = snapshot.latency?.measure === 'one-way';
   let longest: number | undefined;
   return {

@@ -13,6 +13,7 @@ interface Facts {
   readonly hasZones?: boolean;
   readonly hasCalls?: boolean;
   readonly canGrow?: boolean;
+  readonly isPatched?: boolean;
 }
 
 const newNodes = ({ alternatives, hasPools }: Facts): string | false =>
@@ -30,6 +31,8 @@ const NEEDS = {
     (isConverted({ alternatives })
       ? 'no usage shows a request that can be lowered'
       : 'it needs a dump or a cluster with usage'),
+  localRouting: ({ isPatched }) =>
+    !isPatched && 'no patch of a Service is known to lower the charges for calls',
   unpin: ({ alternatives }) => !isConverted({ alternatives }) && 'a hand-written snapshot has its own pins',
   crossRegions: ({ alternatives }) =>
     !isConverted({ alternatives }) && 'a hand-written snapshot has no borders between regions',

@@ -14,6 +14,7 @@ export const FURTHER_STEP_IDS = [
   'free-traffic',
   'only-copy',
   'tainted-pool',
+  'local-routing',
 ] as const;
 
 export const Steps = z.array(z.enum([...FURTHER_STEP_IDS, 'none'])).meta({

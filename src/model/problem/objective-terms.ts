@@ -17,6 +17,8 @@ export interface Communication {
   readonly routed?: RoutedCalls;
   /** Likewise not in `price`: the calls with a local route. `billed` and `delay` each have their own. */
   readonly local?: LocalPrices;
+  /** Likewise not in `price`: the charges of rise-only calls. */
+  readonly rises?: LocalPrices;
   /**
    * The traffic charges and the delay cost alone, if non-zero. The lexicographic objective puts them in different
    * levels.

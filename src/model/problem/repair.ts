@@ -1,5 +1,6 @@
 import type { Problem } from '../problem.ts';
 import type { Variant } from '../replicas/variants.ts';
+import { isLocalBorder, withoutSomeBorders } from '../scheduling/borders.ts';
 import type { Misplacing } from '../scheduling/misplaced.ts';
 import {
   matchesAnyTerm,
@@ -63,7 +64,11 @@ export function repairOf(
   const facts = nodes.map(judged).map((node) => ({ ...node, taints: taintsByChoice(node.taints) }));
   const misplaced = Array.from(groupWorkload, (w, group) => {
     const { workload } = running[w];
-    return refusing(workload, volumeTerms(volumesOf(workload, variants[group])), facts[groupNode[group]]);
+    return refusing(
+      withoutSomeBorders(workload, isLocalBorder),
+      volumeTerms(volumesOf(workload, variants[group])),
+      facts[groupNode[group]],
+    );
   });
   const overfull = new Map<number, number>();
   for (const [n, node] of nodes.entries()) {

@@ -1,3 +1,4 @@
+import type { HintChanges } from '../bill/hint-charges.ts';
 import type { LocalRoute } from '../network/routes.ts';
 
 /** The latency limit of a call with a local route. */
@@ -26,6 +27,8 @@ export interface HintedRouting {
   readonly cpu: Float64Array;
   /** 1 for a node that is in the cluster today, [node]. */
   readonly exists: Uint8Array;
+  /** Undefined unless a call with a price follows the hints. */
+  readonly changes: HintChanges | undefined;
 }
 
 export interface LocalRouting {

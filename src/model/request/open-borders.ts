@@ -2,14 +2,18 @@ import { tryDrain } from '../advice/drain-trial.ts';
 import { LIMITS } from '../limits.ts';
 import { isStated } from '../options/goals.ts';
 import type { Options } from '../options.ts';
+import { ownerKey } from '../replicas/owners.ts';
 import {
   bordersOf,
   crossingWarnings,
+  isLocalBorder,
   isRegionBorder,
+  localMark,
   withCrossings,
   withEntriesPreferred,
   withoutBorders,
   withoutRegionBorders,
+  withoutSomeBorders,
 } from '../scheduling/borders.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 
@@ -22,8 +26,36 @@ export function mayCrossBorders({
   return Boolean(isStated('drain', drain) || evacuate || target);
 }
 
+/**
+ * Lifts the borders of the node-local Services whose callers are all known. The rule replica-load then keeps those callers
+ * served. It does not cover a DaemonSet, so the callers of one keep their border.
+ */
+function withKnownCallers(snapshot: Snapshot): Snapshot {
+  const { calls = [], workloads, externals = [], facts } = snapshot;
+  if (calls.length === 0 || !workloads.some((each) => bordersOf(each).some(isLocalBorder))) return snapshot;
+  const ownerOf = (ref: string): string => ownerKey(refKey(ref));
+  const partly = new Set(facts?.partlyCalled?.map(ownerOf));
+  const daemons = new Set(externals.map(({ name }) => refKey(name)));
+  const known = calls.filter(({ to }) => !partly.has(ownerOf(to)));
+  const marks = new Set(known.map(({ to }) => localMark(ownerOf(to))));
+  const kept = Map.groupBy(
+    known.filter(({ to }) => daemons.has(refKey(to))),
+    ({ from }) => ownerOf(from),
+  );
+  return {
+    ...snapshot,
+    workloads: workloads.map((each) => {
+      const needed = kept.get(ownerOf(workloadKey(each)))?.map(({ to }) => localMark(ownerOf(to))) ?? [];
+      return withoutSomeBorders(each, ({ values = [] }) =>
+        values.some((value) => marks.has(value) && !needed.includes(value)),
+      );
+    }),
+  };
+}
+
 /** Lifts the borders that a target crosses, and those of the workloads that a drain cannot place on their own side. */
-export function withOpenBorders(snapshot: Snapshot, options: Options): Snapshot {
+export function withOpenBorders(given: Snapshot, options: Options): Snapshot {
+  const snapshot = withKnownCallers(given);
   const { drain, evacuate, target } = options;
   const bound = new Set(snapshot.workloads.filter((each) => bordersOf(each).length > 0).map(workloadKey));
   if (bound.size === 0) return snapshot;

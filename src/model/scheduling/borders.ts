@@ -13,6 +13,8 @@ import { HOSTNAME } from './pod-selection.ts';
 export const BORDER = 'border.restow.dev';
 /** A further value of a border beyond which a pod gets no outside traffic. */
 export const ENTRY = 'entry.restow.dev';
+/** Begins a further value of a border beyond which a pod may not reach a node-local Service. The rest names its owner. */
+const LOCAL = 'local.restow.dev-';
 /** The label that a conversion gives the nodes of a cluster that spans a large cloud's regions. */
 export const REGION_SIDE = 'restow.dev/cloud-region';
 export const CROSSES_BORDER = 'crosses-border';
@@ -25,20 +27,70 @@ export function isEntryBorder({ values = [] }: NodeSelectorRequirement): boolean
   return values.includes(ENTRY);
 }
 
+export function isLocalMark(value: string): boolean {
+  return value.startsWith(LOCAL);
+}
+
+export function isLocalBorder({ values = [] }: NodeSelectorRequirement): boolean {
+  return values.some(isLocalMark);
+}
+
+/** A label value cannot hold an owner's key, so this has its 32-bit FNV-1a hash. */
+export function localMark(owner: string): string {
+  const hash = [...owner].reduce(
+    (sum, letter) => Math.imul(sum ^ letter.charCodeAt(0), 0x01000193),
+    0x811c9dc5,
+  );
+  return LOCAL + (hash >>> 0).toString(16);
+}
+
+/** @param owner of the node-local Service's pods, as `namespace/name` */
+export function localBorder(
+  { key, operator, values = [] }: NodeSelectorRequirement,
+  owner: string,
+): NodeSelectorRequirement {
+  return { key, operator, values: [...new Set([...values, BORDER, localMark(owner)])].sort(byName) };
+}
+
 export function isRegionBorder({ key }: NodeSelectorRequirement): boolean {
   return key === REGION_SIDE;
 }
 
+type Terms = readonly NodeSelectorTerm[] | undefined;
+
 /** The terms by which the scheduler places a new pod. It starts one beyond a region's border if it must. */
-export function schedulerTerms(
-  terms: readonly NodeSelectorTerm[] | undefined,
-): readonly NodeSelectorTerm[] | undefined {
-  if (!terms?.[0]?.matchExpressions?.some(isRegionBorder)) return terms;
+export function schedulerTerms(terms: Terms): Terms {
+  return termsWithout(terms, (each) => isRegionBorder(each) || isLocalBorder(each));
+}
+
+/** The terms by which a replica is misplaced. The border of a node-local Service only limits moves. */
+export function residenceTerms(terms: Terms): Terms {
+  return termsWithout(terms, isLocalBorder);
+}
+
+/** @param isLifted selects borders, which every term has alike */
+function termsWithout(terms: Terms, isLifted: (requirement: NodeSelectorRequirement) => boolean): Terms {
+  if (!terms?.[0]?.matchExpressions?.some(isLifted)) return terms;
   const open = terms.map(({ matchExpressions = [], matchFields = [] }) => ({
-    matchExpressions: matchExpressions.filter((each) => !isRegionBorder(each)),
+    matchExpressions: matchExpressions.filter((each) => !isLifted(each)),
     matchFields,
   }));
   return open.some((term) => term.matchExpressions.length + term.matchFields.length === 0) ? undefined : open;
+}
+
+export function withoutSomeBorders(
+  workload: Workload,
+  isLifted: (border: NodeSelectorRequirement) => boolean,
+): Workload {
+  const given = requiredTerms(workload);
+  const terms = termsWithout(given, (each) => isBorder(each) && isLifted(each));
+  if (terms === given) return workload;
+  const { requiredDuringSchedulingIgnoredDuringExecution: _, ...preferred } =
+    workload.affinity?.nodeAffinity ?? {};
+  const required = terms && {
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [...terms] },
+  };
+  return { ...workload, affinity: { ...workload.affinity, nodeAffinity: { ...preferred, ...required } } };
 }
 
 export function entryBorder({
@@ -60,20 +112,11 @@ export function withoutBorders(
   kept: readonly string[] = [],
 ): Snapshot {
   if (keys.size === 0) return snapshot;
-  const workloads = snapshot.workloads.map((workload): Workload => {
-    if (!keys.has(workloadKey(workload)) || bordersOf(workload).length === 0) return workload;
-    const { requiredDuringSchedulingIgnoredDuringExecution: _, ...preferred } =
-      workload.affinity?.nodeAffinity ?? {};
-    const terms = (requiredTerms(workload) ?? []).map(({ matchExpressions = [], matchFields = [] }) => ({
-      matchExpressions: matchExpressions.filter((each) => !isBorder(each) || kept.includes(each.key)),
-      matchFields,
-    }));
-    const isFree = terms.some((term) => term.matchExpressions.length + term.matchFields.length === 0);
-    const nodeAffinity = isFree
-      ? preferred
-      : { ...preferred, requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms } };
-    return { ...workload, affinity: { ...workload.affinity, nodeAffinity } };
-  });
+  const workloads = snapshot.workloads.map((workload) =>
+    keys.has(workloadKey(workload))
+      ? withoutSomeBorders(workload, ({ key }) => !kept.includes(key))
+      : workload,
+  );
   return { ...snapshot, workloads };
 }
 
@@ -198,6 +241,8 @@ export function withCrossings(snapshot: Snapshot, slots: Slots, mayCutOff = true
   );
 }
 
+const LOCAL_RISK = 'A caller may end on a node where that Service has no pod, and get no answer.';
+
 /** @param counts selects the borders that are lifted */
 export function crossingWarnings(
   { workloads }: Snapshot,
@@ -209,6 +254,10 @@ export function crossingWarnings(
     .map((each) => {
       const subject = workloadKey(each);
       const borders = bordersOf(each).filter(counts);
+      if (borders.length > 0 && borders.every(isLocalBorder)) {
+        const message = `${subject} may move although a node-local Service has unknown callers. ${LOCAL_RISK}`;
+        return { code: CROSSES_BORDER, cause: CROSSES_BORDER, subject, message };
+      }
       const labels = [...new Set(borders.map((border) => (isRegionBorder(border) ? 'region' : border.key)))];
       const risk = borders.some(isEntryBorder)
         ? 'It may get no outside traffic there.'
@@ -218,7 +267,7 @@ export function crossingWarnings(
         labels.includes(HOSTNAME) && borders.some(isEntryBorder)
           ? 'that its load balancer does not use'
           : `with another ${labels.join(' or ')}`;
-      const message = `${subject} may move to nodes ${where}. ${risk}`;
+      const message = `${subject} may move to nodes ${where}. ${risk}${borders.some(isLocalBorder) ? ` ${LOCAL_RISK}` : ''}`;
       return { code: CROSSES_BORDER, cause: CROSSES_BORDER, subject, message };
     });
 }

@@ -1,8 +1,10 @@
 /** What a conversion or a request knows beyond nodes and workloads. Code decides by these facts, never by a warning. */
+
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { NodeName, WorkloadRef } from '../values/names.ts';
 import { MAX_SUBJECT_LENGTH } from './causes.ts';
+import { RoutingPatches } from './routing-patch.ts';
 
 const Subject = z.string().max(MAX_SUBJECT_LENGTH);
 const Nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes });
@@ -58,6 +60,22 @@ const MissedTargets = z
   .meta({ id: 'MissedTargets', description: 'The missed response-time targets that a plan answers.' });
 export type MissedTargets = z.infer<typeof MissedTargets>;
 
+const RoutingFacts = z
+  .strictObject({
+    directCallers: Workloads.optional().describe(
+      'Proxies that choose among the pods of a Service themselves.',
+    ),
+    meshed: Workloads.optional().describe('Callers whose traffic a service mesh routes.'),
+    ambiguous: Workloads.optional().describe('Workloads whose Services route in different ways.'),
+    patchable: Workloads.optional().describe('Workloads whose Services a patch can give local routing.'),
+  })
+  .meta({ id: 'RoutingFacts', description: "What decides a call's route beside the callee's `routing`." });
+export type RoutingFacts = z.infer<typeof RoutingFacts>;
+
+export const PartlyCalled = Workloads.optional().describe(
+  'Workloads with callers that `calls` lacks. Under local routing, their replicas stay in their zones.',
+);
+
 /** The facts that a plan repeats, because its checks, runs and reports need them without the snapshot. */
 export const CARRIED_FACTS = {
   futurePods: listOf(NamedNodes).describe('The nodes that hold room for pods that do not run yet, by owner.'),
@@ -97,6 +115,9 @@ export const Facts = z
     emptyDirWorkloads: Workloads.optional().describe('Workloads that lose emptyDir data when they move.'),
     keepsEmptyDirs: Flag.describe('Whether no pod with an emptyDir on disk may move, also a later one.'),
     growthPercent: GrowthPercent,
+    routing: RoutingFacts.optional(),
+    partlyCalled: PartlyCalled,
+    routingPatches: RoutingPatches,
     ...CARRIED_FACTS,
   })
   .meta({
@@ -110,6 +131,7 @@ export const PlanFacts = z
   .strictObject({
     ...CARRIED_FACTS,
     lacksRules: Flag.describe('Whether an earlier release stored the plan without its `rules`.'),
+    unbilledHints: Flag.describe('Whether an earlier release changed topology hints without billing that.'),
     looseHolds: Flag.describe('Whether an earlier release kept no room for a lost node within the holds.'),
   })
   .meta({

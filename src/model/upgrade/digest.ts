@@ -9,12 +9,17 @@ import type { Snapshot, Workload } from '../snapshot.ts';
 /** Warnings about a request were no part of that digest. */
 const UNHASHED = [FACTS_MARK.code, 'left-out', 'idle-option', 'stale-names', 'stale-calls'];
 
-/** The digest that a plan must state. That of an earlier release counts if it matches. */
-export async function expectedDigest(snapshot: Snapshot, options: Options, plan: PlanClaim): Promise<string> {
+/**
+ * The snapshot as the plan's release knew it, and the digest that the plan must state. That of an earlier release counts
+ * if it matches. Such a release routed each call by its callee alone.
+ */
+export async function asPlanned(snapshot: Snapshot, options: Options, plan: PlanClaim): Promise<{ snapshot: Snapshot; digest: string }> {
   const current = await snapshotDigest(snapshot, options);
-  if (plan.snapshotDigest === undefined || plan.snapshotDigest === current) return current;
+  if (plan.snapshotDigest === undefined || plan.snapshotDigest === current) return { snapshot, digest: current };
   const earlier = await sha256(canonicalText(inEarlierForm(snapshot), options));
-  return plan.snapshotDigest === earlier ? earlier : current;
+  if (plan.snapshotDigest !== earlier) return { snapshot, digest: current };
+  const { routing: _, partlyCalled: __, ...facts } = snapshot.facts ?? {};
+  return { snapshot: { ...snapshot, facts }, digest: earlier };
 }
 
 function inEarlierForm({ clusterId: _, facts: __, warnings = [], ...snapshot }: Snapshot): Snapshot {

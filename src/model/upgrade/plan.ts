@@ -58,7 +58,11 @@ const NOWHERE = 'restow.dev/needs-version-0.7';
 function withCurrentRules<Given extends PlanClaim>(plan: Given): Given {
   const warnings = plan.warnings?.map(upgradeWarning);
   const stated = plan.facts ?? planFactsIn(plan, warnings);
-  const facts = hasLostRules(plan) ? { ...stated, lacksRules: true } : stated;
+  const facts = {
+    ...stated,
+    ...(hasLostRules(plan) && { lacksRules: true }),
+    ...(warnings?.some(isOfUnbilledHints) && { unbilledHints: true }),
+  };
   const upgraded = { ...plan, ...(warnings && { warnings }), ...factsField(facts) };
   const { rules, traffic } = plan;
   if (rules?.compliance) {
@@ -84,6 +88,11 @@ function planFactsIn(plan: PlanClaim, warnings: readonly Warning[] = []): PlanFa
     // Version 0.6 kept no room for a lost node within its holds.
     looseHolds: isMarked('holds') || (plan.holds && isBefore(plan, 7)),
   };
+}
+
+/** Versions up to 0.16 warned in these words of a change of topology hints, and left it out of the bill. */
+function isOfUnbilledHints({ code, message }: Warning): boolean {
+  return code.startsWith('hints-') && message.includes('crosses zones than the plan counts');
 }
 
 /** Servers before 0.6 left out `rules` without a mark. A plan with latency limits always has some. */

@@ -1,6 +1,7 @@
 /** What a report says about the nodes that outside traffic keeps in use. */
 
 import { ANNOUNCER_NAMES } from '../../kubernetes/nodes/balancers.ts';
+import { UNREAD_LABEL } from '../../kubernetes/nodes/service-nodes.ts';
 import { REMOVABLE } from '../../kubernetes/pins/annotations.ts';
 import type { Plan } from '../../model/plan.ts';
 import { unreachedNodes } from '../../model/scheduling/borders.ts';
@@ -63,6 +64,7 @@ export function entryRemedy(snapshot: Snapshot, subjects: readonly string[]): st
     if (kind === 'egress')
       return `if no EgressIP needs the nodes with the label ${label}, annotate them ${RELEASE}`;
     if (kind === 'ingress') return `annotate a spare node, or the DaemonSet, ${RELEASE}`;
+    if (label?.startsWith(UNREAD_LABEL)) return `give Restow permission to ${label}`;
     if (ANNOUNCER_NAMES.includes(`${label}`))
       return `run ${label} on more nodes, or annotate the Service ${RELEASE}`;
     return label === 'externalIPs'

@@ -10,6 +10,8 @@ const NEEDS = {
   'node-groups': (named) =>
     `Create the node groups, or give apply a command that adds a node (${named('--open')}).`,
   patches: (named) => `Merge the patches first; ${named('-o', 'patches')} prints them.`,
+  'service-patches': () =>
+    'Patch the Services first. The report lists the patches, and apply prints their commands.',
   'spot-annotation': (_, names) =>
     `Annotate the workloads that move to spot nodes with restow.dev/spot: "true"${names ? ` (${names})` : ''}.`,
   'arm-images': () => 'Build the images for arm64, and allow both architectures in their node affinity.',

@@ -44,6 +44,7 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
     page: '"Also those with scratch data or an operator"',
     agent: 'policy.restarts: evictable',
   },
+  '--local-routing': { page: '"Local routing"', agent: 'the patches of the Services' },
   '--right-size': { page: '"Lower requests"', agent: 'the patches' },
   '--spread-level $': { page: 'the option spreadLevel: $', agent: 'planning.spreadLevel: $' },
   '--spot': { page: '"Spot nodes"', agent: 'planning.spot: true' },

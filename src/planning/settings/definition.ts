@@ -31,6 +31,12 @@ export const PlanningSettings = z.strictObject({
   ...Options.shape,
   alpha: Money.optional().describe('Short for a `weighted` objective with this `alpha`.'),
   growth: Growth.optional(),
+  localRouting: z
+    .boolean()
+    .optional()
+    .describe(
+      'Plan as if Services had been patched to keep traffic within zones. The plan lists the patches.',
+    ),
 });
 export type PlanningSettings = z.infer<typeof PlanningSettings>;
 

@@ -1,10 +1,12 @@
 /** The exact bill before and after a plan: nodes, commitments and traffic charges. */
 
+import { maxBigint } from '../../model/decimal.ts';
 import { type Charges, formatBill, totalOf } from '../../model/plan/statement.ts';
+import type { RiseOnlyCall } from '../../model/problem/traffic.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import type { WholeBill } from '../../model/snapshot/bill.ts';
 import type { Node, Snapshot } from '../../model/snapshot.ts';
-import { chargeOf, placedCalls } from '../bill/call-costs.ts';
+import { chargeOf, type PlacedCall, placedCalls } from '../bill/call-costs.ts';
 import { NodeBill } from '../bill/node-bill.ts';
 import { placedBy } from '../communication.ts';
 import { progressAfter } from '../progress.ts';
@@ -51,8 +53,16 @@ export function planBill(
 
 function trafficAfter(problem: Problem, schedule: Schedule): bigint | undefined {
   if (!problem.tariff) return undefined;
-  return placedCalls(problem, placedBy(problem, schedule)).reduce(
-    (sum, call) => sum + chargeOf(problem, call),
-    0n,
-  );
+  return placedCalls(problem, placedBy(problem, schedule)).reduce((sum, call, index) => {
+    const { riseOnly } = problem.traffic[index];
+    return sum + (riseOnly?.isUnknown ? unknownCharge(problem, call, riseOnly) : chargeOf(problem, call));
+  }, 0n);
+}
+
+/** Today's charge of a call whose route is unknown, and its largest rise under any route. */
+function unknownCharge(problem: Problem, call: PlacedCall, { routes, ...today }: RiseOnlyCall): bigint {
+  const { zoneOfLocation } = today;
+  const before = routes.map((route) => chargeOf(problem, { ...call, ...today, route }));
+  const rises = routes.map((route, i) => chargeOf(problem, { ...call, zoneOfLocation, route }) - before[i]);
+  return before[0] + rises.reduce(maxBigint, 0n);
 }

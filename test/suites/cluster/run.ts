@@ -28,6 +28,7 @@ import { FAILED_STARTS } from './busy/failed-starts.ts';
 import { GATES } from './busy/gates.ts';
 import { GUARD } from './busy/guard.ts';
 import { KUBELET } from './busy/kubelet.ts';
+import { LOCAL_ROUTING } from './busy/local-routing.ts';
 import { NEIGHBOURS } from './busy/neighbours.ts';
 import { NEW_NODES, testKarpenter } from './busy/new-nodes.ts';
 import { OUTAGES } from './busy/outages.ts';
@@ -100,7 +101,7 @@ const PARTS = new Map<string, () => Promise<void>>([
     () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 25 : 3)), widthOf('evict-churn'), true),
   ],
   ['destruction', () => playScenarios(cases, DESTRUCTION, isFull)],
-  ['reach', () => playScenarios(cases, REACH, isFull)],
+  ['reach', () => playScenarios(cases, [...REACH, LOCAL_ROUTING], isFull)],
   ['aborts', () => playScenarios(cases, ABORTS, isFull)],
   ['person', () => playScenarios(cases, PERSON, isFull)],
   ['untidy', () => playScenarios(cases, UNTIDY, isFull)],

@@ -126,6 +126,12 @@ const FEATURES: ((draft: Draft, draw: Random) => void)[] = [
     }),
   ({ objects }) =>
     objects.push(pod('db-0', 'n0', { metadata: controller('apps/v1', 'StatefulSet', 'absent') })),
+  ({ objects }) =>
+    objects.push(...app('gateway', ['n1'], requesting('100m', { image: 'traefik:v3' })), {
+      ...API_SERVICE,
+      metadata: { name: 'cache', namespace: 'shop' },
+      spec: { selector: { app: 'api' }, internalTrafficPolicy: 'Local' },
+    }),
   ({ settings }, draw) =>
     Object.assign(
       settings,

@@ -58,6 +58,18 @@ const OF_REQUESTS: Facts[] = [
   },
   { rightSized: true },
   { whatIf: true },
+  { partlyCalled: ['shop/api'] },
+  {
+    routingPatches: [
+      {
+        workload: 'shop/api',
+        services: ['api'],
+        remedy: 'PreferClose',
+        removesHints: true,
+        savedPerHour: '1.5',
+      },
+    ],
+  },
   { growthPercent: 100 },
 ];
 

@@ -87,6 +87,11 @@ const SETUPS = {
     container({ cluster, pod: 'web' }),
     http('web', 'api', rate, { cluster }),
   ]),
+  namedStore: Object.entries({ prod: 1e6, load: 5e6 }).flatMap(([environment, rate]) => [
+    container({ environment, namespace: 'shop', pod: 'web-0', node: `${environment}-1` }),
+    http('web', 'api', rate, { environment }),
+  ]),
+  unnamedStore: ['prod-1', 'load-1'].map((node) => container({ namespace: 'shop', pod: 'web-0', node })),
   sharedMesh: [
     http('web', 'api', 1e6),
     http('web', 'api', 1e6, { destination_cluster: 'west' }),

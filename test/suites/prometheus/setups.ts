@@ -1,16 +1,18 @@
 /** Each monitoring set-up gives its true calls, or a warning whose remedy does. */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Agent } from '../../../client/agent/agent.ts';
+import { collectedFrom } from '../../../client/cluster/collect.ts';
+import { ownSelector } from '../../../client/cluster/own-selector.ts';
 import { measuredCalls } from '../../../client/cluster/traffic.ts';
+import { usageHistory } from '../../../client/cluster/usage.ts';
 import { callGraphCommand } from '../../../client/commands/tools/call-graph.ts';
 import { run } from '../../../client/run.ts';
 import { readCallGraphRequest } from '../../../src/api/network/call-graph-request.ts';
 import { Plan } from '../../../src/model/plan.ts';
 import type { SnapshotCall } from '../../../src/network/call-graph.ts';
-import { MemoryKube } from '../../unit/client/memory-kube.ts';
-import { deployment, list, node } from '../../unit/kubernetes/objects.ts';
+import { deployment, list, node, pod } from '../../unit/kubernetes/objects.ts';
 import { imitateGoogle, refusingRelay } from './relay.ts';
 import { startPrometheus } from './server.ts';
 import { type Setup, setupHistory } from './setup-series.ts';
@@ -20,6 +22,7 @@ type Truth = Record<string, number | null>;
 type Reader = (url: string, selector: string) => Promise<{ calls: SnapshotCall[]; said: string }>;
 type Check = [name: string, check: () => Promise<void>];
 
+const PRODUCTION = collectedFrom([node('prod-1'), pod('web-0', 'prod-1')]);
 const ONE: Truth = { 'web api': 1e6 };
 const LEGS: Truth = { 'web waypoint': 3e6, 'waypoint api': 3e6, 'web api': 0 };
 const SIDECARS: Truth = { ...ONE, 'api db': 2e6, 'web cart': 10 };
@@ -47,8 +50,9 @@ const only = (setup: Setup): string => `setup="${setup}"`;
 const refusing = (url: string, pattern: RegExp): Promise<string> =>
   refusingRelay(url, ({ query }) => pattern.test(query));
 
-const forPlan: Reader = async (url, selector) => {
+const forPlan: Reader = async (url, given) => {
   const said: string[] = [];
+  const selector = await ownSelector(url, given, PRODUCTION);
   const calls = await measuredCalls(url, { selector }, (text) => said.push(text));
   return { calls, said: said.join('\n') };
 };
@@ -167,33 +171,19 @@ async function checkKeepLatency(url: string, dump: string): Promise<void> {
 
 async function checkFailedTraffic(url: string): Promise<void> {
   const strict = await refusing(url, /istio_/);
-  await assert.rejects(
-    measuredCalls(strict, { selector: only('sharedStore') }, () => {}),
-    /2 clusters/,
-  );
+  await assert.rejects(forPlan(strict, only('sharedStore')), /2 clusters/);
 }
 
-/** The agent must not come to read the cluster. */
-async function checkAgentWithoutTraffic(prometheus: string): Promise<void> {
-  const [said, stop] = [[] as string[], new AbortController()];
-  const say = (line: string): void => {
-    said.push(line);
-    if (/2 clusters|forbidden/.test(line)) stop.abort();
-  };
-  const parts = { viewCluster: () => Promise.reject(new Error(`forbidden ${said.length}`)), reports: false };
-  const config = {
-    ...{ service: { url: prometheus, deployment: 'shop' }, snapshotSeconds: 0.01, prices: {}, runPolicy: {} },
-    ...{ policy: { namespaces: ['shop'] }, usage: { prometheus, selector: only('sharedStore') } },
-  };
-  await new Agent(
-    new MemoryKube().kube,
-    {},
-    config,
-    { say, out: say, confirm: async () => false, env: {} },
-    parts,
-  ).work(stop.signal);
-  assert.match(said.join(), /2 clusters/);
-  assert.doesNotMatch(said.join(), /forbidden/);
+async function checkUsageAlone(prometheus: string): Promise<void> {
+  const settings = { prometheus, selector: only('unnamedStore') };
+  await assert.rejects(
+    usageHistory(
+      settings,
+      () => PRODUCTION,
+      () => {},
+    ),
+    /lacks \(load-1\), and no label tells them apart/,
+  );
 }
 
 export async function checkSetups(folder: string): Promise<[string, boolean][]> {
@@ -219,7 +209,11 @@ export async function checkSetups(folder: string): Promise<[string, boolean][]> 
     ],
     ['a call without bytes keeps its latency', () => checkKeepLatency(url, join(folder, 'dump.json'))],
     ['several clusters are named although traffic cannot be read', () => checkFailedTraffic(url)],
-    ['an agent without traffic waits for a selector', () => checkAgentWithoutTraffic(url)],
+    ['a usage history with another, unlabelled cluster is refused', () => checkUsageAlone(url)],
+    [
+      "a plan selects its cluster's series by any label",
+      async () => assertReads(await forPlan(url, only('namedStore')), ONE),
+    ],
   ];
   const results: [string, boolean][] = [];
   for (const [name, check] of checks) {

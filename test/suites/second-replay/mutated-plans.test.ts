@@ -164,7 +164,8 @@ function rare(tried: ReadonlyMap<string, number>): string[] {
 
 /** The replay oracle does not know these rules. test/unit/solver/reserve.test.ts and test/unit/model/check/room.test.ts cover them. */
 const REPLAYED = RULES.filter(
-  (rule) => !['reserve', 'room', 'replica-load', 'device-capacity', 'gpu-headroom'].includes(rule),
+  (rule) =>
+    !['reserve', 'room', 'replica-load', 'topology-hints', 'device-capacity', 'gpu-headroom'].includes(rule),
 );
 
 describe('the checker and the second replay agree', { timeout: 600_000 }, () => {

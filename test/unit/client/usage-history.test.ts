@@ -1,6 +1,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { collectedFrom } from '../../../client/cluster/collect.ts';
 import { usageHistory } from '../../../client/cluster/usage.ts';
 
 /** A mock of Prometheus with one pod of two containers. It answers peak memory queries with `statusOf`. */
@@ -35,7 +36,11 @@ async function readHistory(
   onTestFinished(() => void server.close());
   const warnings: string[] = [];
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const objects = await usageHistory({ prometheus, selector }, (text) => warnings.push(text));
+  const objects = await usageHistory(
+    { prometheus, selector },
+    () => collectedFrom([]),
+    (text) => warnings.push(text),
+  );
   return { containers: objects.flatMap(({ containers }) => containers), warnings, memoryQueries, asked };
 }
 

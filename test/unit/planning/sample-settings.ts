@@ -27,6 +27,7 @@ export const SAMPLE_SETTINGS: Record<keyof PlanningSettings, Sample> = {
   arm: on('--arm'),
   crossRegions: on('--cross-regions'),
   rightSize: on('--right-size'),
+  localRouting: on('--local-routing'),
   growth: scalar('--growth', '1.5'),
   emptyDirs: scalar('--empty-dirs', 'stay'),
   unpin: { value: ['job', 'queued'], text: 'job,queued', flags: ['--unpin', 'job,queued'] },

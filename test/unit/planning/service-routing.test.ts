@@ -107,7 +107,7 @@ describe("where a saving would leave one replica in its callers' zone", () => {
   });
 });
 
-test('a caller stays with its node-local callee, or the plan warns that it is unknown', async () => {
+test('a caller stays with its node-local callee, also if the call is unknown', async () => {
   const dump = file(
     list(
       nodes(['a1', 'a2']),
@@ -119,7 +119,7 @@ test('a caller stays with its node-local callee, or the plan warns that it is un
   );
   expect((await plan(dump, ...CALLS)).slots).toMatchObject([{ moves: [{ to: 'a1' }, { to: 'a1' }] }]);
   expect((await plan(dump, ...CALLS, '--replicas-per-slot', '1')).slots).toEqual([]);
-  expect((await report(dump)).risks).toContainEqual(expect.objectContaining({ code: 'node-local' }));
+  expect((await plan(dump)).slots).toEqual([]);
 });
 
 test('a plan keeps a node whose removal would make the hints overload its zone', async () => {
@@ -168,7 +168,8 @@ test('local routing is not advised where it would overload a replica', async () 
 });
 
 test('a saving from gathering pods is shown apart, and verify misses it once they are spread again', async () => {
-  const dump = shop({});
+  // No patch gives this version local routing.
+  const dump = shop({}, { version: 'v1.26.0' });
   const { gathering, monthlySaving, risks, plan: planned } = await report(dump, ...CALLS);
   expect(gathering).toEqual({ monthlySaving, lastingSaving: '0', workloads: ['shop/api', 'shop/web'] });
   expect(risks?.find(({ code }) => code === 'gathering')?.message).toContain('fades with their next rollout');

@@ -10,7 +10,6 @@ import type { Report } from '../../../src/planning/report/format.ts';
 import { latencyObstacles, latencyRemedies } from '../../../src/planning/report/keep-latency.ts';
 import { existingFaults } from '../../../src/planning/report/resilience.ts';
 import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
-import { localRoutingText } from '../../../src/planning/report/traffic.ts';
 import {
   ADDED_TRAFFIC,
   assumptionsOf,
@@ -64,7 +63,6 @@ export function Summary({
   const risks = riskEntries(report).map(riskItem);
   const assumptions = assumptionsOf(plan);
   const traffic = report.risks.findLastIndex(({ cause }) => cause === ADDED_TRAFFIC);
-  const routing = localRoutingText(report);
   const faults = existingFaults(report);
   return (
     <section class="card summary" aria-label="Summary">
@@ -101,7 +99,6 @@ export function Summary({
         {isLoading && plan.warnings.some((each) => isAboutLatency(each) || isAboutSlowCalls(each)) && (
           <p class="muted busy">Looking for a plan with faster calls…</p>
         )}
-        {routing && <p>{sentence(routing)}</p>}
         {assumptions.length > 0 && <p class="muted">{assumptions.join(' ')}</p>}
         {faults.length > 0 && <p class="muted">Already wrong: {faults.join('; ')}.</p>}
         {roomOffer && (

@@ -13,7 +13,7 @@ import type { Cluster } from '../input/convert.ts';
 import { InvalidSettings } from './invalid-settings.ts';
 
 /** The alternatives of a snapshot that a plan may use. */
-export const OFFERS = ['catalog', 'rightSize', 'spot', 'arm', 'crossRegions'] as const;
+export const OFFERS = ['catalog', 'rightSize', 'spot', 'arm', 'crossRegions', 'localRouting'] as const;
 
 /** The `options` of `POST /v1/reports`. */
 export type Settings = Options & Pick<StepOptions, (typeof OFFERS)[number]> & { unpin?: UnpinValue[] };
@@ -36,6 +36,7 @@ export const LABELS = {
   spot: 'Spot nodes',
   arm: 'Arm nodes',
   crossRegions: 'Move between regions',
+  localRouting: 'Local routing',
 } as const satisfies Partial<Record<keyof Settings, string>>;
 
 export const OBJECTIVES = { weighted: 'Balance cost and moves', lexicographic: 'Lowest cost' } as const;
@@ -57,7 +58,16 @@ export function withStep(settings: Settings, { unpin = [], ...step }: StepOption
   return { ...settings, ...step, ...(lifted.length > 0 && { unpin: lifted }) };
 }
 
-function optionsOf({ catalog, rightSize, spot, arm, crossRegions, unpin, ...options }: Settings): Options {
+function optionsOf({
+  catalog,
+  rightSize,
+  spot,
+  arm,
+  crossRegions,
+  localRouting,
+  unpin,
+  ...options
+}: Settings): Options {
   return options;
 }
 

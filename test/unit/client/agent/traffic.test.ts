@@ -81,7 +81,10 @@ async function setUp({ planning = {}, web = ['a2'], isOpen = false } = {}) {
   const settings = config.traffic as TrafficSettings;
   const monitor = new TrafficMonitor(settings, say);
   const view = await viewCluster(kube, config, say);
-  const read = () => monitor.refresh().then(() => monitor.addTo(view.snapshot, view.seen.collected));
+  const read = () =>
+    monitor
+      .refresh(async () => view.seen.collected)
+      .then(() => monitor.addTo(view.snapshot, view.seen.collected));
   const moves = async () => {
     const cycle = new PlanningCycle(kube, config, config.planning as Planning, say, false);
     const due = await cycle.run(

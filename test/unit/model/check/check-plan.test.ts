@@ -100,7 +100,15 @@ describe('checkPlan', () => {
     }
     // These snapshots have no GPUs, no pending pods, no routing and no new nodes.
     expect(new Set(RULES).difference(rules)).toEqual(
-      new Set(['device-capacity', 'gpu-headroom', 'room', 'replica-load', 'group-limit', 'types-per-group']),
+      new Set([
+        'device-capacity',
+        'gpu-headroom',
+        'room',
+        'replica-load',
+        'topology-hints',
+        'group-limit',
+        'types-per-group',
+      ]),
     );
   });
 });

@@ -1,0 +1,132 @@
+/**
+ * A Service with `internalTrafficPolicy: Local` answers only callers on the nodes of its pods. Any pod there may be a
+ * caller, so borders keep those pods on such nodes, and the Service's own pods in place.
+ */
+import { type JsonRecord, recordAt } from '../../input/record.ts';
+import { servicesByPod } from '../../input/service-selectors.ts';
+import { localBorder } from '../../model/scheduling/borders.ts';
+import { meets, mismatchOf } from '../../model/scheduling/node-selection.ts';
+import { HOSTNAME } from '../../model/scheduling/pod-selection.ts';
+import type { NodeSelectorRequirement, NodeSelectorTerm } from '../../model/snapshot/node-scheduling.ts';
+import type { Dump } from '../input/dump.ts';
+import type { ClusterPod } from '../pods/pod.ts';
+import type { NodeDemands } from '../scheduling/node-demands.ts';
+import type { Owner } from '../workloads/owners.ts';
+import { daemonTemplate } from './balancers.ts';
+import { withValues } from './entry-nodes.ts';
+import type { ClusterNode } from './node.ts';
+
+const OS = /^(beta\.)?kubernetes\.io\/os$/;
+
+/** The pods of one owner behind node-local Services. */
+interface Callee {
+  /** The owner, as `namespace/name`. */
+  readonly key: string;
+  readonly pods: ReadonlySet<ClusterPod>;
+  /** The nodes on which a caller gets an answer. */
+  readonly served: ReadonlySet<string>;
+  /** The terms of its DaemonSet, which also hold for new nodes. Undefined where only today's nodes count. */
+  readonly requirements: readonly NodeSelectorRequirement[] | undefined;
+}
+
+export class LocalServices {
+  readonly #nodes: readonly ClusterNode[];
+  readonly #callees: readonly Callee[];
+
+  constructor(
+    services: readonly JsonRecord[],
+    nodes: readonly ClusterNode[],
+    owners: ReadonlyMap<ClusterPod, Owner>,
+    dump: Dump,
+  ) {
+    const local = services.filter(isNodeLocal);
+    const servicesOf = servicesByPod(local);
+    const behind = [...(local.length > 0 ? owners.keys() : [])].filter(
+      (pod) => pod.nodeName && !pod.isTerminating && servicesOf(pod.object.claimed.raw).length > 0,
+    );
+    const byOwner = Map.groupBy(behind, (pod) => `${pod.namespace}/${owners.get(pod)?.name}`);
+    this.#nodes = nodes;
+    this.#callees = Array.from(byOwner, ([key, pods]): Callee => {
+      const hosts = new Set(pods.flatMap(({ nodeName }) => nodeName ?? []));
+      const isDaemon = owners.get(pods[0])?.isDaemon === true;
+      const template = isDaemon ? daemonTemplate(pods[0], dump) : undefined;
+      // A node that suits the template lacks its pod only for a moment, as in a rollout.
+      const served = nodes.filter((node) => hosts.has(node.name) || (template && suits(template, node)));
+      const isEverywhere = isDaemon && served.length === nodes.length;
+      return {
+        key,
+        pods: new Set(pods),
+        served: new Set(served.map(({ name }) => name)),
+        requirements: template ? requirementsOf(template, served, nodes) : isEverywhere ? [] : undefined,
+      };
+    });
+  }
+
+  termsFor(pod: ClusterPod, demands: NodeDemands): NodeSelectorTerm[] | undefined {
+    const matchExpressions = this.#callees
+      .filter(({ served }) => served.has(pod.nodeName ?? ''))
+      .flatMap((callee) => this.#limitsOf(callee, pod, demands).map((each) => localBorder(each, callee.key)));
+    return matchExpressions.length > 0 ? [{ matchExpressions }] : undefined;
+  }
+
+  #limitsOf(
+    { pods, served, requirements }: Callee,
+    pod: ClusterPod,
+    demands: NodeDemands,
+  ): NodeSelectorRequirement[] {
+    if (pods.has(pod)) return [{ key: HOSTNAME, operator: 'In', values: [] }];
+    // A cordoned node takes no pod anyway.
+    const open = this.#nodes.filter(
+      (node) => !served.has(node.name) && !node.unschedulable && suits(demands, node),
+    );
+    // A taint may keep the daemon off a node that meets its terms, and off new nodes like it.
+    if (!requirements || open.some((node) => meetsAll(requirements, node)))
+      return withValues(
+        { key: HOSTNAME, operator: 'Exists' },
+        this.#nodes.filter(({ name }) => served.has(name)),
+      );
+    // A new node may lack a required label.
+    return requirements.filter(
+      (each) => each.operator === 'In' || open.some((node) => !meetsAll([each], node)),
+    );
+  }
+}
+
+/** Clients of a headless Service choose a pod themselves. */
+function isNodeLocal(service: JsonRecord): boolean {
+  const { internalTrafficPolicy, clusterIP } = recordAt(service, 'spec');
+  return internalTrafficPolicy === 'Local' && clusterIP !== 'None';
+}
+
+/** A run's own taints change nothing. */
+function suits(demands: NodeDemands, node: ClusterNode): boolean {
+  return !mismatchOf(demands, {
+    ...node,
+    taints: node.taints.filter(({ key }) => !key.startsWith('restow.dev/')),
+  });
+}
+
+function meetsAll(requirements: readonly NodeSelectorRequirement[], { labels }: ClusterNode): boolean {
+  return requirements.every((each) => meets(each, labels.get(each.key)));
+}
+
+/** Undefined if no single term of the template covers the served nodes. */
+function requirementsOf(
+  { nodeSelector, terms = [{}] }: NodeDemands,
+  served: readonly ClusterNode[],
+  nodes: readonly ClusterNode[],
+): NodeSelectorRequirement[] | undefined {
+  const selected = Array.from(
+    nodeSelector,
+    ([key, value]): NodeSelectorRequirement => ({ key, operator: 'In', values: [value] }),
+  );
+  const stated = terms
+    .filter(({ matchFields = [] }) => matchFields.length === 0)
+    .map(({ matchExpressions = [] }) => [...selected, ...matchExpressions])
+    .find((term) => served.every((node) => meetsAll(term, node)));
+  if (!stated || stated.some(({ operator }) => operator === 'Gt' || operator === 'Lt')) return undefined;
+  // New nodes have the operating system of today's.
+  const holdsAnyway = (each: NodeSelectorRequirement): boolean =>
+    OS.test(each.key) && nodes.every((node) => meetsAll([each], node));
+  return stated.filter((each) => !holdsAnyway(each)).flatMap((each) => withValues(each, nodes));
+}
