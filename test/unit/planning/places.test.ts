@@ -375,3 +375,24 @@ describe('what nothing places is no cloud of its own', () => {
     expect(sitesOf(await plan(file({ snapshot, options: { openable } }), ...NO_RESERVE))[0]).toContain('gcp');
   });
 });
+
+describe('a drain of a cloud, beside pools in both clouds', () => {
+  const pool = (name: string, location: string) => ({ ...node(name, location), count: 2 });
+  const openable = [pool('in-aws', 'eu-central-1b'), pool('in-google', 'europe-west4-b')];
+  const opened = async (nodes: Node[], hosts: string, selector: string) => {
+    const request = { snapshot: { nodes, workloads: [on('web', hosts)] }, options: { openable } };
+    const { opened = [] } = await plan(file(request), '--drain', selector);
+    return opened.map((each) => each.node);
+  };
+
+  test('rents no node in the cloud that it leaves', async () => {
+    const nodes = [node('a', 'eu-central-1a'), node('g', 'europe-west4-a')];
+    expect(await opened(nodes, 'a g', 'cloud=google')).toEqual(['in-aws-new-1']);
+  });
+
+  test('may replace the nodes of the only region there', async () => {
+    const nodes = [node('g', 'europe-west4-a')];
+    openable[0].pricePerHour = 1;
+    expect(await opened(nodes, 'g', 'region=europe-west4')).toEqual(['in-google-new-1']);
+  });
+});
