@@ -20,12 +20,9 @@ const SHORT = { workLimit: 300_000 };
 const REPEATS = 20;
 
 const FAMILIES: Record<string, object[]> = {
-  Examples: [
-    'hand/snapshot.json',
-    'shop/snapshot.json',
-    'multi-cloud/snapshot.yaml',
-    'what-if/snapshot.yaml',
-  ].map((name) => ({ snapshot: parseDocument(readFileSync(`examples/${name}`, 'utf8')) })),
+  Examples: ['hand/snapshot.json', 'shop/snapshot.json', 'multi-cloud/regions.yaml'].map((name) => ({
+    snapshot: parseDocument(readFileSync(`examples/${name}`, 'utf8')),
+  })),
   'Mixed features': seeds(20).map((seed) => allFeatures(seed, 'larger')),
   'Pending pods': seeds(20).map((seed) => roomRequest(seed)),
   'Several clouds': seeds(6).map((seed) => ({

@@ -1,34 +1,52 @@
-# A shop in two clouds and three regions. Prices, delays and traffic are examples.
-nodes:
-  - { name: aws-1, location: aws-virginia, pricePerHour: 0.192, allocatable: { cpu: 4, memory: 16Gi } }
-  - { name: aws-2, location: aws-virginia, pricePerHour: 0.192, allocatable: { cpu: 4, memory: 16Gi } }
-  - { name: aws-3, location: aws-virginia, pricePerHour: 0.192, allocatable: { cpu: 4, memory: 16Gi } }
-  - { name: gcp-1, location: gcp-virginia, pricePerHour: 0.151, billedWhenEmpty: false, allocatable: { cpu: 4, memory: 16Gi } }
-  - { name: gcp-2, location: gcp-iowa, pricePerHour: 0.134, billedWhenEmpty: false, allocatable: { cpu: 4, memory: 16Gi } }
+# A shop in two clouds with two zones each: AWS in Frankfurt, and Google Cloud in the Netherlands.
+snapshot:
+  nodes:
+    - { name: aws-a1, location: eu-central-1a, pricePerHour: 0.23, allocatable: { cpu: 4, memory: 16Gi } }
+    - { name: aws-a2, location: eu-central-1a, pricePerHour: 0.23, allocatable: { cpu: 4, memory: 16Gi } }
+    - { name: aws-b1, location: eu-central-1b, pricePerHour: 0.23, allocatable: { cpu: 4, memory: 16Gi } }
+    - { name: gcp-a1, location: europe-west4-a, pricePerHour: 0.21, allocatable: { cpu: 4, memory: 16Gi } }
+    - { name: gcp-a2, location: europe-west4-a, pricePerHour: 0.21, allocatable: { cpu: 4, memory: 16Gi } }
+    - { name: gcp-b1, location: europe-west4-b, pricePerHour: 0.21, allocatable: { cpu: 4, memory: 16Gi } }
 
-workloads:
-  - { name: db, requests: { cpu: 2, memory: 8Gi }, replicas: { aws-1: 1 }, movable: false }
-  - { name: api, requests: { cpu: 2, memory: 4Gi }, replicas: { aws-2: 1 } }
-  - { name: web, requests: { cpu: 1, memory: 2Gi }, replicas: { aws-2: 1 } }
-  - { name: reports, requests: { cpu: 2, memory: 4Gi }, replicas: { aws-3: 1 } }
+  workloads:
+    - { name: web, requests: { cpu: 1, memory: 1Gi }, replicas: { aws-a2: 1, aws-b1: 1, gcp-a1: 1, gcp-b1: 1 } }
+    - { name: api, requests: { cpu: 1, memory: 2Gi }, replicas: { aws-a1: 1, aws-b1: 1, gcp-a2: 1, gcp-b1: 1 } }
+    - { name: search, requests: { cpu: 2, memory: 4Gi }, replicas: { aws-a2: 1, gcp-a1: 1 } }
+    - { name: ledger, requests: { cpu: 1, memory: 4Gi }, replicas: { aws-a1: 1 }, movable: false }
 
-# Round trips between locations.
-latency:
-  pairs:
-    - { from: aws-virginia, to: gcp-virginia, microseconds: 2000 }
-    - { from: aws-virginia, to: gcp-iowa, microseconds: 27000 }
-    - { from: gcp-virginia, to: gcp-iowa, microseconds: 25000 }
+  externals:
+    - { name: visitors, locations: { munich: 2, amsterdam: 1 } }
 
-# `stress` is in bytes per second, in each direction.
-calls:
-  - { from: web, to: api, maxLatencyMicroseconds: 5000, stress: 10k }
-  - { from: api, to: db, maxLatencyMicroseconds: 5000, stress: 2M }
-  - { from: reports, to: db, stress: 5k }
+  calls:
+    - { from: visitors, to: web, reach: nearest, maxLatencyMicroseconds: 12000, stress: 0 }
+    - { from: web, to: api, reach: nearest, maxLatencyMicroseconds: 2000, stress: 40k }
+    - { from: api, to: search, stress: 20k }
+    - { from: api, to: ledger, maxLatencyMicroseconds: 10000, stress: 10k }
 
-trafficPrices:
-  - { from: aws-virginia, to: gcp-virginia, pricePerGB: 0.09 }
-  - { from: aws-virginia, to: gcp-iowa, pricePerGB: 0.09 }
-  - { from: gcp-virginia, to: aws-virginia, pricePerGB: 0.12 }
-  - { from: gcp-iowa, to: aws-virginia, pricePerGB: 0.12 }
-  - { from: gcp-virginia, to: gcp-iowa, pricePerGB: 0.02 }
-  - { from: gcp-iowa, to: gcp-virginia, pricePerGB: 0.02 }
+  latency:
+    pairs:
+      - { from: eu-central-1a, to: eu-central-1b, microseconds: 900 }
+      - { from: europe-west4-a, to: europe-west4-b, microseconds: 900 }
+      - { from: eu-central-1a, to: europe-west4-a, microseconds: 8000 }
+      - { from: eu-central-1a, to: europe-west4-b, microseconds: 8000 }
+      - { from: eu-central-1b, to: europe-west4-a, microseconds: 8000 }
+      - { from: eu-central-1b, to: europe-west4-b, microseconds: 8000 }
+      - { from: munich, to: eu-central-1a, microseconds: 7000 }
+      - { from: munich, to: eu-central-1b, microseconds: 7000 }
+      - { from: munich, to: europe-west4-a, microseconds: 15000 }
+      - { from: munich, to: europe-west4-b, microseconds: 15000 }
+      - { from: amsterdam, to: eu-central-1a, microseconds: 9000 }
+      - { from: amsterdam, to: eu-central-1b, microseconds: 9000 }
+      - { from: amsterdam, to: europe-west4-a, microseconds: 3000 }
+      - { from: amsterdam, to: europe-west4-b, microseconds: 3000 }
+
+  trafficPrices:
+    - { from: eu-central-1, to: eu-central-1, pricePerGB: 0.02 }
+    - { from: europe-west4, to: europe-west4, pricePerGB: 0.01 }
+    - { from: eu-central-1, to: europe-west4, pricePerGB: 0.09 }
+    - { from: europe-west4, to: eu-central-1, pricePerGB: 0.12 }
+
+options:
+  openable:
+    - { name: aws-b, location: eu-central-1b, pricePerHour: 0.23, allocatable: { cpu: 4, memory: 16Gi }, count: 3 }
+    - { name: gcp-b, location: europe-west4-b, pricePerHour: 0.21, allocatable: { cpu: 4, memory: 16Gi }, count: 3 }

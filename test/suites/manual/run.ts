@@ -14,6 +14,7 @@ const PAGES = [
   'README.md',
   'docs/getting-started.md',
   'docs/tutorial.md',
+  'docs/model.md',
   'docs/concepts.md',
   'docs/troubleshooting.md',
   ...[
@@ -27,7 +28,7 @@ const PAGES = [
     'usage',
     'what-if',
   ].map((name) => `docs/guides/${name}.md`),
-  ...['network-rules', 'options', 'plan', 'rules', 'settings', 'snapshot', 'warnings'].map(
+  ...['network-rules', 'options', 'places', 'plan', 'rules', 'settings', 'snapshot', 'warnings'].map(
     (name) => `docs/reference/${name}.md`,
   ),
 ];

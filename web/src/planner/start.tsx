@@ -4,6 +4,7 @@ import boutique from '../../../examples/boutique/snapshot.json?url';
 import cluster from '../../../examples/cluster/objects.json?url';
 import gpu from '../../../examples/gpu/dump.json?url';
 import hand from '../../../examples/hand/snapshot.json?url';
+import clouds from '../../../examples/multi-cloud/snapshot.yaml?url';
 import shop from '../../../examples/shop/snapshot.json?url';
 import { DUMP_COMMAND } from '../../../src/kubernetes/warnings.ts';
 import { fetchAsset } from '../api/fetch-asset.ts';
@@ -11,6 +12,12 @@ import { Problem } from '../api/problem.tsx';
 import type { Input } from '../input/convert.ts';
 
 const EXAMPLES = [
+  {
+    title: 'Two clouds',
+    about: 'A shop in four zones stays in both clouds, and close to its users.',
+    url: clouds,
+    name: 'example.yaml',
+  },
   { title: 'Small shop', about: 'A latency limit and call stress decide where two services go.', url: shop },
   {
     title: 'Three nodes',
@@ -30,10 +37,10 @@ const EXAMPLES = [
   { title: 'GPU cluster', about: 'Five GPUs are idle, but a job waits for four on one node.', url: gpu },
 ];
 
-async function loadExample({ title, url }: (typeof EXAMPLES)[number]): Promise<Input> {
+async function loadExample({ title, url, name = 'example.json' }: (typeof EXAMPLES)[number]): Promise<Input> {
   return {
     title,
-    files: [new File([await fetchAsset(url)], 'example.json')],
+    files: [new File([await fetchAsset(url)], name)],
   };
 }
 

@@ -5,7 +5,7 @@ import { Report } from '../../../../src/planning/report/format.ts';
 import { harness } from './harness.ts';
 
 const { file, restow, report } = harness();
-const SHOP = 'examples/what-if/snapshot.yaml';
+const SHOP = 'test/unit/client/cli/two-cloud-shop.yaml';
 const [cheapest, withoutAzure] = [file(''), file('')];
 const MAKES_ROOM = /reports-0 azure-1 aws-3 surge makes room for \S+ of default\/\w+/;
 
