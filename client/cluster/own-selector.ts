@@ -39,7 +39,7 @@ export async function ownSelector(
     );
   const narrowed = [selector, ...matchers].filter(Boolean).join() || undefined;
   // Where names decide nothing, as with a hand-written snapshot, only the usual labels of clusters can show a mix.
-  if (own ? hasTwins : series?.length !== 0)
+  if (!own || hasTwins)
     await refuseNamedClusters({ selector: narrowed, ask: (expression) => query(prometheus, expression) });
   return narrowed;
 }
