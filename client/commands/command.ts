@@ -27,6 +27,14 @@ export interface Command {
   run(argv: readonly string[], terminal: Terminal): Promise<0 | 1 | 3>;
 }
 
+/** The help names the command as it was called. kubectl starts its plugin as `kubectl-restow`. */
+function helpOf({ help, shortHelp = help }: Command, isShort: boolean): string {
+  const text = isShort ? shortHelp : help;
+  return /kubectl-restow(\.\w+)?$/.test(process.argv[1] ?? '')
+    ? text
+    : text.replaceAll('kubectl restow', 'restow');
+}
+
 /** Runs a command, and prints expected errors without a stack trace. @returns the exit code */
 export async function runCommand(
   name: string,
@@ -35,7 +43,7 @@ export async function runCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   if (argv.includes('--help') || argv.includes('-h')) {
-    terminal.out(`${(!argv.includes('--help') && command.shortHelp) || command.help}\n`);
+    terminal.out(`${helpOf(command, !argv.includes('--help'))}\n`);
     return 0;
   }
   try {

@@ -78,7 +78,7 @@ export function driftWarnings(after: AfterPlan, free: Exposure): Warning[] {
       (cost) => (left.costs[cost] ?? 0) < WORTH_HOLDING * (free.costs[cost] ?? 0),
     );
   const advice = helps
-    ? ` Use ${HOLD_SETTING} to ${looseIn(left).length > 0 ? 'reduce' : 'prevent'} this with node affinities. It needs location labels and spare capacity, and may lower the saving.`
+    ? ` Use ${HOLD_SETTING} to ${looseIn(left).length > 0 ? 'reduce' : 'prevent'} this with node affinities, which may lower the saving.`
     : '';
   const message = riskText(after, free, false) + advice + selectorAdvice(after, left);
   return [workloadsWarning('rollout-undoes', keysOf(after, loose), message)];

@@ -180,3 +180,11 @@ test('the published document leaves responses open and keeps events apart from o
   expect(published.components.schemas.KeyRequest.additionalProperties).toBe(false);
   expect(operations.flatMap(({ tags }) => tags)).not.toContain(published.webhooks['plan.ready'].post.tags[0]);
 });
+
+test('the spec begins with planning, ends with the agent, and lists the causes of warnings without closing them', () => {
+  const groups = published.tags.map(({ name }) => name);
+  expect([groups[0], groups.at(-1)]).toEqual(['plans', 'agent']);
+  const { cause } = published.components.schemas.Warning.properties;
+  expect(cause['x-extensible-enum']).toContain('fatal-zone-loss');
+  expect(cause).not.toHaveProperty('enum');
+});

@@ -70,7 +70,7 @@ describe('a default plan', () => {
   ])('warns that a rollout can %s', async (effect, snapshot) => {
     const { risks, plan: found, holdPatches } = await reported(snapshot);
     expect(risks?.find(({ code }) => code === 'rollout-undoes')?.message).toBe(
-      `A rollout of default/api can ${effect}. Use holdLocations (--hold-locations) to prevent this with node affinities. It needs location labels and spare capacity, and may lower the saving.`,
+      `A rollout of default/api can ${effect}. Use holdLocations (--hold-locations) to prevent this with node affinities, which may lower the saving.`,
     );
     expect([found.holds, holdPatches]).toEqual([undefined, undefined]);
   });
@@ -95,7 +95,7 @@ describe('a default plan', () => {
     const { workloads } = clouds({ replicas: { 'gcp-1': 1 } });
     const { risks } = await reported({ ...unlimited, trafficPrices, workloads: workloads.slice(0, 2) });
     expect(risks?.find(({ code }) => code === 'gathering')?.message).toMatch(
-      /is traffic. It comes from keeping nodes only in aws, whose loss would take every pod.$/,
+      /a month less. That comes from keeping nodes only in aws, whose loss would take every pod.$/,
     );
   });
 

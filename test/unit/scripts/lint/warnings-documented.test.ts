@@ -1,7 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { DOCUMENTED_CAUSES, warningsPage } from '../../../../scripts/warnings-page.ts';
+import { warningsPage } from '../../../../scripts/warnings-page.ts';
+import { DOCUMENTED_CAUSES } from '../../../../src/api/openapi/warning-causes.ts';
 import { WARNING_CODES } from '../../../../src/model/plan.ts';
 
 /** These files give codes and causes to other things: pins, obstacles to a drain, needs and risks. */
