@@ -182,6 +182,7 @@ test('the published document leaves responses open and keeps events apart from o
 });
 
 test('the spec begins with planning, ends with the agent, and lists the causes of warnings without closing them', () => {
+  const published = JSON.parse(openapiText());
   const groups = published.tags.map(({ name }) => name);
   expect([groups[0], groups.at(-1)]).toEqual(['plans', 'agent']);
   const { cause } = published.components.schemas.Warning.properties;
