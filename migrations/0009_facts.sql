@@ -2,8 +2,11 @@ ALTER TABLE `deployment_plans` ADD `approved_by` text;--> statement-breakpoint
 ALTER TABLE `deployment_plans` ADD `approval_reason` text;--> statement-breakpoint
 ALTER TABLE `deployment_plans` ADD `approved_saving` text;--> statement-breakpoint
 ALTER TABLE `deployment_plans` ADD `has_begun` integer;--> statement-breakpoint
+ALTER TABLE `deployment_plans` ADD `compliance_version` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
 ALTER TABLE `deployments` ADD `accepts_any_cluster` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
 ALTER TABLE `deployments` ADD `has_refused_cluster` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
+ALTER TABLE `deployments` ADD `compliance_version` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
+ALTER TABLE `event_deliveries` ADD `detail` text;--> statement-breakpoint
 ALTER TABLE `subscriptions` ADD `chat_origin` text;--> statement-breakpoint
 -- Servers of 0.16 created this table outside the migrations.
 CREATE TABLE IF NOT EXISTS restow_defaults (retention text NOT NULL);--> statement-breakpoint

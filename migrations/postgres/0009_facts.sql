@@ -2,8 +2,11 @@ ALTER TABLE deployment_plans ADD approved_by text COLLATE "C";
 ALTER TABLE deployment_plans ADD approval_reason text COLLATE "C";
 ALTER TABLE deployment_plans ADD approved_saving text COLLATE "C";
 ALTER TABLE deployment_plans ADD has_begun bigint;
+ALTER TABLE deployment_plans ADD compliance_version bigint NOT NULL DEFAULT 0;
 ALTER TABLE deployments ADD accepts_any_cluster bigint NOT NULL DEFAULT 0;
 ALTER TABLE deployments ADD has_refused_cluster bigint NOT NULL DEFAULT 0;
+ALTER TABLE deployments ADD compliance_version bigint NOT NULL DEFAULT 0;
+ALTER TABLE event_deliveries ADD detail text COLLATE "C";
 ALTER TABLE subscriptions ADD chat_origin text COLLATE "C";
 
 -- Up to 0.16, an approved plan's reason told its approver, and a claim copied both to the end of the summary.

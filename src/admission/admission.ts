@@ -38,11 +38,12 @@ export class Admission {
     const holder: Holder = { tenant: '', held: 0, wanted: 0, heartbeats: 0 };
     let heartbeat: ReturnType<typeof setInterval> | undefined;
     let hasEnded = false;
-    const resize: Reservation['resize'] = async (tenant, bytes, mayWait) => {
-      if (hasEnded) return false;
+    const resize: Reservation['resize'] = async (tenant, bytes, need) => {
+      if (hasEnded || (need === 'optional' && bytes > holder.held && !this.#isPlentiful(bytes - holder.held)))
+        return false;
       heartbeat ??= setInterval(() => holder.heartbeats++, HEARTBEAT_MS);
       this.#holders.add(Object.assign(holder, { tenant, wanted: bytes }));
-      if (bytes < holder.held || !mayWait) holder.held = bytes;
+      if (bytes < holder.held || need !== 'required') holder.held = bytes;
       this.#grant();
       return this.#wait(holder, () => hasEnded || signal?.aborted === true);
     };
@@ -53,6 +54,11 @@ export class Admission {
       if (heartbeat !== undefined) clearInterval(heartbeat);
       if (this.#holders.delete(holder)) this.#grant();
     }
+  }
+
+  /** Whether all requests, with these further bytes, hold at most a quarter of the budget. */
+  #isPlentiful(bytes: number): boolean {
+    return this.#holders.values().reduce((sum, { wanted }) => sum + wanted, bytes) <= this.#budget / 4;
   }
 
   async #wait(holder: Holder, hasLeft: () => boolean): Promise<boolean> {

@@ -15,14 +15,13 @@ export class Handover {}
 /** The work has waited too long for memory. It has stored nothing. */
 export class ServerBusy extends Error {}
 
+/** `optional` memory is given only while much is free. `forced` memory is for work that must go on. Neither waits. */
+export type Need = 'required' | 'optional' | 'forced';
+
 /** Memory that a host has set aside for one load. */
 export interface Reservation {
-  /**
-   * Sets its size.
-   * @param mayWait false for work that must go on
-   * @returns false if the memory has not become free in time
-   */
-  resize(tenant: string, bytes: number, mayWait: boolean): Promise<boolean>;
+  /** Sets its size. @returns false if the memory has not become free in time */
+  resize(tenant: string, bytes: number, need: Need): Promise<boolean>;
 }
 
 /** What a request keeps when it starts again on another thread. */
@@ -65,11 +64,14 @@ export class Load {
 
   /** Sets the memory of one part of the work, and waits until it is free. @throws ServerBusy */
   async hold(part: unknown, bytes: number): Promise<void> {
-    if (!this.#reservation) return;
-    this.#parts.set(part, bytes);
-    const resized = this.#resizing.then(() => this.#resize());
-    this.#resizing = resized.catch(() => undefined);
-    await resized;
+    if (!(await this.#set(part, bytes, this.#isCommitted ? 'forced' : 'required'))) throw new ServerBusy();
+  }
+
+  /** Like `hold`, for a shortcut that the work can do without. @returns false if the part gets no memory */
+  async tryHold(part: unknown, bytes: number): Promise<boolean> {
+    if (await this.#set(part, bytes, 'optional')) return true;
+    this.#parts.delete(part);
+    return false;
   }
 
   /** Call before a stored text is parsed. One that is read again counts once. @throws Handover, ServerBusy */
@@ -84,13 +86,22 @@ export class Load {
     await this.hold(this, 0);
   }
 
+  async #set(part: unknown, bytes: number, need: Need): Promise<boolean> {
+    if (!this.#reservation) return true;
+    this.#parts.set(part, bytes);
+    const resized = this.#resizing.then(() => this.#resize(need));
+    this.#resizing = resized.catch(() => undefined);
+    return resized;
+  }
+
   /** A reservation may be on another thread, so it changes in whole mebibytes, and shrinks only by half or more. */
-  async #resize(): Promise<void> {
+  async #resize(need: Need): Promise<boolean> {
     const total = this.#parts.values().reduce((sum, bytes) => sum + bytes, 0);
     const wanted = total > FREE_BYTES ? Math.ceil(total / MIB) * MIB : 0;
-    if (wanted === this.#reserved || (wanted < this.#reserved && wanted > this.#reserved / 2)) return;
-    if (!(await this.#reservation?.resize(this.tenant, wanted, !this.#isCommitted))) throw new ServerBusy();
+    if (wanted === this.#reserved || (wanted < this.#reserved && wanted > this.#reserved / 2)) return true;
+    if (!(await this.#reservation?.resize(this.tenant, wanted, need))) return false;
     this.#reserved = wanted;
+    return true;
   }
 }
 

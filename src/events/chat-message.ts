@@ -1,4 +1,5 @@
-/** An event as a message for the incoming webhooks of Slack and Mattermost. */
+/** An event as a message for people. */
+
 import { FATAL_OUTAGES } from '../model/plan/plan-causes.ts';
 import { parseStoredPlan } from '../model/upgrade/plan.ts';
 import { parseStoredSnapshot } from '../model/upgrade/snapshot.ts';
@@ -8,7 +9,9 @@ import { deploymentByName, deploymentText, snapshotById } from '../store/deploym
 import type { EventData, EventType } from '../store/events.ts';
 import type { TenantStore } from '../store/tenant-store.ts';
 import { deliveryOfPlan } from '../store/webhook-deliveries.ts';
-import { link, quoted } from './chat-text.ts';
+import type { ChatMessage } from './chat-body.ts';
+import { isNews } from './chat-news.ts';
+import { quoted } from './chat-text.ts';
 import { planLinks } from './links.ts';
 
 const TITLES: Readonly<Record<EventType, string>> = {
@@ -27,22 +30,32 @@ const TITLES: Readonly<Record<EventType, string>> = {
   'subscription.test': 'This is a test message from Restow',
 };
 
-/** @param base the server's address for people, without a final slash */
-export async function chatMessage(
-  store: TenantStore,
-  type: EventType,
-  { deployment, plan }: Partial<EventData>,
-  base: string,
-): Promise<{ text: string }> {
-  const title = `${TITLES[type]}${deployment ? ` for ${quoted(deployment)}` : ''}.`;
-  if (!deployment || !plan) return { text: `${title}\n${link(`${base}/#/deployments`, 'Open Restow')}` };
-  const details = await planDetails(store, type, deployment, plan);
-  const page = link(base + planLinks(deployment, plan).pageUrl, 'Open the plan');
-  return { text: [title, ...details, page].join('\n') };
+export interface ChatEvent {
+  readonly type: EventType;
+  readonly data: Partial<EventData>;
+  /** For a chat that hears only news: when it has subscribed. */
+  readonly newsSince: number | undefined;
+  /** Whether the message must do without the plan and its snapshot. */
+  readonly isBrief: boolean;
 }
 
-/** Empty if the plan has been deleted since the event. */
-async function planDetails(store: TenantStore, type: EventType, name: string, id: string): Promise<string[]> {
+/** @returns undefined for an event that the chat need not hear of */
+export async function chatMessage(store: TenantStore, event: ChatEvent): Promise<ChatMessage | undefined> {
+  const { deployment, plan } = event.data;
+  const title = `${TITLES[event.type]}${deployment ? ` for ${quoted(deployment)}` : ''}.`;
+  if (!deployment || !plan) return { lines: [title], link: { path: '/#/deployments', label: 'Open Restow' } };
+  const details = await planDetails(store, event, deployment, plan);
+  const link = { path: planLinks(deployment, plan).pageUrl, label: 'Open the plan' };
+  return details && { lines: [title, ...details], link };
+}
+
+/** Empty if the plan has been deleted since the event, and undefined if it is no news. */
+async function planDetails(
+  store: TenantStore,
+  { type, newsSince, isBrief }: ChatEvent,
+  name: string,
+  id: string,
+): Promise<string[] | undefined> {
   const known = await deploymentByName(store, name);
   const plan = known && (await deploymentPlan(store, known.deployment.id, id));
   if (!plan) return [];
@@ -52,15 +65,17 @@ async function planDetails(store: TenantStore, type: EventType, name: string, id
     return [...reason, 'Its run stops. Finished moves are not undone.'];
   if (type !== 'plan.ready') return reason;
   const delivery = await deliveryOfPlan(store, name, plan);
+  if (!delivery && !isBrief && newsSince !== undefined && !(await isNews(store, plan, newsSince)))
+    return undefined;
   const alert: string | undefined = delivery && JSON.parse(delivery.alert).summary;
   return [
-    ...(await reportLines(store, plan)),
+    ...(isBrief ? [] : await reportLines(store, plan)),
     ...(alert ? [`Alert: ${quoted(alert)}`] : []),
     ...(approvalOf(plan).approvedBy === 'policy' ? ['The policy has approved it.'] : []),
   ];
 }
 
-/** The headline, the worst risk, and any outage that the plan makes fatal. */
+/** The headline, the worst risk, and any outage that the plan makes fatal. A plan without moves has no risk. */
 async function reportLines(store: TenantStore, record: StoredDeploymentPlan): Promise<string[]> {
   const planned = await snapshotById(store, record.deployment, record.snapshot);
   if (!planned) return [];
@@ -70,7 +85,7 @@ async function reportLines(store: TenantStore, record: StoredDeploymentPlan): Pr
   const plan = parseStoredPlan(planJson);
   const request = { snapshot: parseStoredSnapshot(snapshotJson), options: plan.options };
   const { headline, risks } = reportOn({ request, plan });
-  const [worst, ...others] = risks;
+  const [worst, ...others] = plan.slots.some(({ moves }) => moves.length > 0) ? risks : [];
   const outage = others.find(({ code }) => FATAL_OUTAGES.some((fatal) => fatal === code));
   return [
     quoted(headline),

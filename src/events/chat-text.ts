@@ -17,8 +17,3 @@ export function quoted(text: string): string {
   const line = text.replace(/[\s\p{Cc}]+/gu, ' ').trim() || ' ';
   return `\`${line.replace(/[`<>&@]/g, (character) => LOOK_ALIKES[character])}\``;
 }
-
-/** Slack's form of a link, which Mattermost translates. */
-export function link(url: string, label: string): string {
-  return `<${url}|${label}>`;
-}

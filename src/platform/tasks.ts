@@ -2,24 +2,22 @@
 import type { Load } from '../admission/load.ts';
 import type { Service } from '../api/service.ts';
 import { answerDeferredAlert } from '../api/webhooks/deferred.ts';
-import { chatMessage } from '../events/chat-message.ts';
+import { type ChatEvent, chatMessage } from '../events/chat-message.ts';
 import { openStore, type TenantStore } from '../store/tenant-store.ts';
 
 /** Their arguments and results can be sent between threads. */
 const TASKS = {
   answerDeferredAlert,
-  chatMessage: (store: TenantStore, _: Service, ...args: AfterStore<typeof chatMessage>) =>
-    chatMessage(store, ...args),
+  chatMessage: (store: TenantStore, _: Service, event: ChatEvent) => chatMessage(store, event),
 };
 
-type AfterStore<Task> = Task extends (store: TenantStore, ...args: infer Args) => unknown ? Args : never;
 type Tasks = typeof TASKS;
 
 export type Task = {
   [Name in keyof Tasks]: {
     name: Name;
     tenant: string;
-    args: AfterStore<Tasks[Name]> extends [Service, ...infer Args] ? Args : never;
+    args: Parameters<Tasks[Name]> extends [TenantStore, Service, ...infer Args] ? Args : never;
   };
 }[keyof Tasks];
 

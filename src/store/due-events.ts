@@ -1,4 +1,4 @@
-import { and, eq, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
+import { and, eq, inArray, isNotNull, lt, lte, min, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { matching } from './rows.ts';
 import { eventDeliveries, events, subscriptions } from './schema/events.ts';
@@ -13,6 +13,8 @@ export interface Receiver {
 export interface DueDelivery {
   event: string;
   attempts: number;
+  /** Null if no earlier attempt has come to an end. */
+  result: string | null;
 }
 
 /** The subscriptions that have a delivery due. */
@@ -44,7 +46,11 @@ export function takeDeliveries(
     .update(eventDeliveries)
     .set({ attempts: sql`${eventDeliveries.attempts} + 1`, attemptedAt: now, dueAt: again })
     .where(and(isOf(receiver), inArray(eventDeliveries.event, due)))
-    .returning({ event: eventDeliveries.event, attempts: eventDeliveries.attempts });
+    .returning({
+      event: eventDeliveries.event,
+      attempts: eventDeliveries.attempts,
+      result: eventDeliveries.result,
+    });
 }
 
 /** Reads the events to deliver, and the secrets to sign them with. */
@@ -66,6 +72,7 @@ export interface Outcome {
   event: string;
   state: 'pending' | 'delivered' | 'failed';
   result: string;
+  detail: string | null;
   dueAt: number | null;
 }
 
@@ -78,6 +85,33 @@ export async function saveOutcome(
   await drizzle(db)
     .update(eventDeliveries)
     .set(outcome)
+    .where(and(isOf(receiver), eq(eventDeliveries.event, event)));
+}
+
+/** Holds back all of a receiver's deliveries, because it has asked for a pause. The refused attempt does not count. */
+export async function pause(
+  db: D1Database,
+  receiver: Receiver,
+  { event, ...outcome }: Outcome & { dueAt: number },
+): Promise<void> {
+  const store = drizzle(db);
+  const { dueAt } = outcome;
+  await store.batch([
+    store
+      .update(eventDeliveries)
+      .set({ ...outcome, attempts: sql`${eventDeliveries.attempts} - 1` })
+      .where(and(isOf(receiver), eq(eventDeliveries.event, event))),
+    store
+      .update(eventDeliveries)
+      .set({ dueAt })
+      .where(and(isOf(receiver), lt(eventDeliveries.dueAt, dueAt))),
+  ]);
+}
+
+/** Deletes a delivery that its receiver need not get. */
+export async function dropDelivery(db: D1Database, receiver: Receiver, event: string): Promise<void> {
+  await drizzle(db)
+    .delete(eventDeliveries)
     .where(and(isOf(receiver), eq(eventDeliveries.event, event)));
 }
 

@@ -71,6 +71,7 @@ function wanted({ db, tenant }: TenantStore, which: SQL | undefined, now: number
       dueAt: sql`${now}`.as('due_at'),
       attemptedAt: sql`NULL`.as('attempted_at'),
       result: sql`NULL`.as('result'),
+      detail: sql`NULL`.as('detail'),
     })
     .from(events)
     .innerJoin(subscriptions, eq(subscriptions.tenant, events.tenant))

@@ -69,6 +69,7 @@ export function listDeliveries({ db, tenant }: TenantStore, subscription: string
       dueAt: eventDeliveries.dueAt,
       attemptedAt: eventDeliveries.attemptedAt,
       result: eventDeliveries.result,
+      detail: eventDeliveries.detail,
     })
     .from(eventDeliveries)
     .innerJoin(events, matching(events, { tenant: eventDeliveries.tenant, id: eventDeliveries.event }))

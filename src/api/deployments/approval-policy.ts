@@ -60,7 +60,7 @@ export function approvalPolicy(app: OpenAPIHono<AppEnv>, service: Service): void
       scope: 'approve',
       summary: "Set a deployment's approval policy",
       description:
-        'Applies to every plan that becomes ready from now on, including those that alerts trigger. A plan needs a person if it has no moves, if it repeats one that was rejected within a day, if it cannot be approved on a snapshot that arrived during its search, or while another plan is being applied. The policy must still be on when the plan is claimed.',
+        'Applies to every plan that becomes ready from now on, including those that alerts trigger. A plan needs a person if it has no moves, if it repeats one that was rejected within a day, if it cannot be approved on a snapshot or under a compliance rule that arrived during its search, or while another plan is being applied. The policy must still be on when the plan is claimed.',
       request: { params: deploymentParams, body: jsonBody(ApprovalPolicy, EXAMPLE) },
       responses: { 204: { description: 'Saved.' } },
     },

@@ -100,7 +100,7 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
       };
       await store.db.batch([insertEvent(store, event), deliverTo(store, id, event)]);
       await service.wakeEvents();
-      const sent = { state: 'pending' as const, attempts: 0, attemptedAt: null, result: null };
+      const sent = { state: 'pending' as const, attempts: 0, attemptedAt: null, result: null, detail: null };
       return context.json(deliveryShown({ ...event, ...sent, dueAt: event.createdAt }), 202);
     },
   );

@@ -1,5 +1,6 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import { linkBase } from '../../events/chat-body.ts';
 import { EVENT_TYPES } from '../../store/events.ts';
 import {
   DELIVERY_STATES,
@@ -23,7 +24,7 @@ export const EventType = z.enum(EVENT_TYPES).meta({
 const Format = z.enum(['event', 'chat']).meta({
   id: 'SubscriptionFormat',
   description:
-    '`event`, the default, sends the payloads under `webhooks`, which hold only names and IDs. `chat` sends `{"text": …}` for an incoming webhook of Slack or Mattermost, with amounts and a link to the page.',
+    '`event`, the default, sends the payloads under `webhooks`, which hold only names and IDs. `chat` sends a message to an incoming webhook of Slack, Mattermost, Discord or Teams, with amounts and a link to the page.',
 });
 
 export const SubscriptionRequest = z
@@ -40,7 +41,7 @@ export const SubscriptionRequest = z
       .meta({ minItems: 1, maxItems: EVENT_TYPES.length })
       .optional()
       .describe(
-        'Default: all current event types. For a chat: `plan.ready`, `plan.rejected`, `plan.applied`, `plan.failed` and `cluster.refused`.',
+        'Default: all current event types. For a chat: `plan.ready`, `plan.rejected`, `plan.applied`, `plan.failed` and `cluster.refused`. With these, a chat hears of no plan that changes nothing or repeats the last one, unless it answers an alert.',
       ),
     format: Format.optional(),
   })
@@ -53,6 +54,8 @@ export const Subscription = z
     url: z.string(),
     types: z.array(EventType),
     format: Format.optional(),
+    linkBase: z.string().optional().describe("The start of the links in a chat's messages."),
+    warning: z.string().optional().describe("Why a chat's messages have no link."),
     deployments: z
       .array(z.string())
       .optional()
@@ -82,7 +85,10 @@ export const Delivery = z
       .string()
       .optional()
       .describe('Result of the last attempt: the HTTP status, `timeout`, `unreachable` or `refused`.'),
-    detail: z.string().optional().describe('What to do about the result `refused`.'),
+    detail: z
+      .string()
+      .optional()
+      .describe("The cause of a failed attempt, such as the start of a chat's answer."),
     nextAt: Moment.optional().describe('Time of the next attempt.'),
   })
   .meta({ id: 'EventDelivery' });
@@ -110,14 +116,21 @@ export const EXAMPLE_DELIVERY: z.infer<typeof Delivery> = {
 
 export const subscriptionParams = z.object({ id: pathId(EXAMPLE_SUBSCRIPTION.id) });
 
-export function subscriptionShown(row: StoredSubscription): z.infer<typeof Subscription> {
-  const { id, createdAt, url, types, deployments, disabledAt } = row;
+const NO_LINK =
+  "Messages have no link, because the server's address is a loopback address. Set PUBLIC_URL to the address at which people open its page.";
+
+export function subscriptionShown(
+  row: StoredSubscription,
+  publicUrl: string | undefined,
+): z.infer<typeof Subscription> {
+  const { id, createdAt, url, types, deployments, disabledAt, chatOrigin } = row;
+  const base = chatOrigin && linkBase(url, chatOrigin, publicUrl);
   return {
     id,
     createdAt: moment(createdAt),
     url,
     types: EVENT_TYPES.filter((type) => types.includes(` ${type} `)),
-    ...(row.chatOrigin && { format: 'chat' as const }),
+    ...(chatOrigin && { format: 'chat' as const, ...(base ? { linkBase: base } : { warning: NO_LINK }) }),
     ...(deployments && { deployments: [...deployments] }),
     ...(disabledAt !== null && { disabledAt: moment(disabledAt) }),
   };
@@ -128,6 +141,7 @@ const REFUSED =
 
 export function deliveryShown(row: ListedDelivery): z.infer<typeof Delivery> {
   const { id, type, createdAt, state, attempts, attemptedAt, result, dueAt } = row;
+  const detail = result === 'refused' ? REFUSED : row.detail;
   return {
     event: id,
     type,
@@ -136,7 +150,7 @@ export function deliveryShown(row: ListedDelivery): z.infer<typeof Delivery> {
     attempts,
     ...(attemptedAt !== null && { attemptedAt: moment(attemptedAt) }),
     ...(result !== null && { result }),
-    ...(result === 'refused' && { detail: REFUSED }),
+    ...(detail && { detail }),
     ...(dueAt !== null && { nextAt: moment(dueAt) }),
   };
 }

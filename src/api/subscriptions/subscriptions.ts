@@ -1,5 +1,6 @@
 import type { OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import { CHAT_TYPES } from '../../events/chat-types.ts';
 import { receiverFault } from '../../events/receiver.ts';
 import { drawSecret } from '../../events/sign.ts';
 import type { InputErrors } from '../../model/input-error.ts';
@@ -11,6 +12,7 @@ import {
   eraseSubscription,
   listSubscriptions,
   rotateSubscription,
+  type StoredSubscription,
 } from '../../store/subscriptions.ts';
 import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
@@ -37,6 +39,7 @@ const one = { ...common, path: '/v1/subscriptions/{id}' };
 
 /** The routes of event subscriptions: /v1/subscriptions. */
 export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void {
+  const shown = (row: StoredSubscription) => subscriptionShown(row, service.publicUrl);
   operation(
     app,
     {
@@ -48,7 +51,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       query: PageQuery,
       responses: pageResponses(Subscription, 'SubscriptionList', EXAMPLE_SUBSCRIPTION),
     },
-    pageHandler(listSubscriptions, subscriptionShown),
+    pageHandler(listSubscriptions, shown),
   );
 
   operation(
@@ -78,7 +81,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       };
       await writeAudited(context, service, id, addSubscription(store, row));
       const never = { formerSecrets: [], disabledAt: null };
-      return context.json({ ...subscriptionShown({ ...row, ...never, tenant: store.tenant }), secret }, 201);
+      return context.json({ ...shown({ ...row, ...never, tenant: store.tenant }), secret }, 201);
     },
   );
 
@@ -92,7 +95,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       request: { params: subscriptionParams },
       responses: { 200: jsonResponse('The subscription.', Subscription, EXAMPLE_SUBSCRIPTION) },
     },
-    async (context) => context.json(subscriptionShown(await findSubscription(context))),
+    async (context) => context.json(shown(await findSubscription(context))),
   );
 
   operation(
@@ -115,7 +118,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
         before.id,
         changeSubscription(storeOf(context), before.id, changes),
       );
-      return context.json(subscriptionShown({ ...before, ...changes }));
+      return context.json(shown({ ...before, ...changes }));
     },
   );
 
@@ -163,13 +166,10 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
         before.id,
         rotateSubscription(storeOf(context), before.id, secret, service.now()),
       );
-      return context.json({ ...subscriptionShown(before), secret });
+      return context.json({ ...shown(before), secret });
     },
   );
 }
-
-/** A chat is read by people, so by default it hears only of new plans, their ends, and a refused cluster. */
-const CHAT_TYPES = ['plan.ready', 'plan.rejected', 'plan.applied', 'plan.failed', 'cluster.refused'] as const;
 
 const readFields = fieldsOf(SubscriptionRequest);
 

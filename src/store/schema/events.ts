@@ -78,6 +78,8 @@ export const eventDeliveries = sqliteTable(
     attemptedAt: integer('attempted_at'),
     /** The result of the last attempt: the HTTP status, or why there was none. */
     result: text(),
+    /** What the receiver or the network has said about a failed attempt. */
+    detail: text(),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.subscription, table.event] }),

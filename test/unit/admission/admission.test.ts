@@ -106,6 +106,13 @@ test('the memory of a request that was killed returns', async () => {
   expect(next.state).toBe('admitted');
 });
 
+test('a shortcut gets memory only while much is free, and never waits', async () => {
+  const tries = () => admission.run((reservation) => new Load(reservation).tryHold('digest', 20 * MIB));
+  expect(await tries()).toBe(true);
+  await open('a').hold(10);
+  expect(await tries()).toBe(false);
+});
+
 test('after a write, only a safe request is handed over', () => {
   const [write, read] = [new Load(undefined), new Load(undefined, true)];
   write.expect(MAX_SMALL_BYTES);

@@ -9,15 +9,17 @@ import { startApp } from './start-app.ts';
 
 const SHOP = '/v1/deployments/shop';
 const CHAT = { url: 'https://chat.example.com/hooks/team', format: 'chat' };
+const UNPRICED = { name: 'unpriced', allocatable: { cpu: 1 } };
 
 /** A deployment whose plan an alert has started, and a subscription. */
-async function alerted(summary: string, subscription: object = CHAT) {
+async function alerted(summary: string, subscription: object = CHAT, origin = 'https://restow.example') {
   const tenant = crypto.randomUUID();
-  const { app } = startApp({ keys: 'on', now: () => 1_000 });
+  let time = 1_000;
+  const { app } = startApp({ keys: 'on', now: () => time++ });
   const { key } = await keyOf(tenant, ['admin']);
   const call = async (method: string, path: string, body?: object, bearer = key) => {
     const headers = { Authorization: `Bearer ${bearer}`, 'Content-Type': 'application/json' };
-    const response = await app.request(new URL(path, 'https://restow.example'), {
+    const response = await app.request(new URL(path, origin), {
       method,
       headers,
       body: JSON.stringify(body),
@@ -27,7 +29,7 @@ async function alerted(summary: string, subscription: object = CHAT) {
   };
   const { id } = await call('POST', '/v1/subscriptions', subscription);
   // Without its price, the node makes the saving doubtful.
-  const nodes = [...snapshot.nodes, { name: 'unpriced', allocatable: { cpu: 1 } }];
+  const nodes = [...snapshot.nodes, UNPRICED];
   await call('PUT', `${SHOP}/snapshot`, { ...snapshot, nodes });
   const { url, secret } = await call('POST', '/v1/webhook-endpoints', {
     source: 'alertmanager',
@@ -54,7 +56,7 @@ async function alerted(summary: string, subscription: object = CHAT) {
     );
     return bodies;
   };
-  return { call, sent, id, plan: (await call('GET', `${SHOP}/plans/latest`))['id'] };
+  return { call, sent, tenant, id, plan: (await call('GET', `${SHOP}/plans/latest`))['id'] };
 }
 
 test("a chat gets the report's headline and worst risk, the alert and a link", async () => {
@@ -120,6 +122,98 @@ test('other subscriptions get only names and IDs, until an update makes them a c
   });
   await call('POST', `/v1/subscriptions/${id}/test`);
   expect(await sent()).toEqual([{ text: expect.stringContaining('test message') }]);
+});
+
+test.each([
+  [CHAT, [0, 0, 1, 0, 1]],
+  [{ ...CHAT, types: ['plan.ready'] }, [1, 1, 1, 1, 1]],
+])('the chat %j hears of a repeated, an empty and a changed plan: %j', async (subscription, expected) => {
+  const { call, sent } = await alerted('Costs', subscription);
+  expect(await sent()).toHaveLength(1);
+  const nodes = snapshot.nodes.map((node) => ({ ...node, pricePerHour: node.pricePerHour * 2 }));
+  await call('PUT', `${SHOP}/snapshot`, { ...snapshot, nodes: [...nodes, UNPRICED] });
+  const counts = [];
+  const drain = { drain: { nodes: ['n3'] } };
+  for (const options of [{}, { maxMoves: 0 }, drain, drain, {}]) {
+    await call('POST', `${SHOP}/plans`, { options });
+    await endJobs();
+    const messages = await sent();
+    counts.push(messages.length);
+    // Every plan would remove the empty node.
+    await call('PUT', `${SHOP}/snapshot`, snapshot);
+    if ('maxMoves' in options) expect(JSON.stringify(messages)).not.toContain('risk');
+  }
+  expect(counts).toEqual(expected);
+});
+
+test('a chat hears the answer to an alert, even if it repeats the last plan', async () => {
+  const { call, sent } = await alerted('Costs');
+  await sent();
+  const { url, secret } = await call('POST', '/v1/webhook-endpoints', {
+    source: 'cloudevents',
+    deployment: 'shop',
+  });
+  await call('POST', url, { specversion: '1.0', id: '1', source: '/a', type: 'b' }, secret);
+  await endJobs();
+  expect(await sent()).toHaveLength(1);
+});
+
+test('a link to loopback goes to no public chat, and the subscription says so', async () => {
+  const { call, sent, id, plan } = await alerted('Costs', CHAT, 'http://127.0.0.1:8787');
+  const [{ text }] = await sent();
+  expect(text).not.toContain('127.0.0.1');
+  expect(text).toContain(plan);
+  const shown = await call('GET', `/v1/subscriptions/${id}`);
+  expect([shown['linkBase'], shown['warning']]).toEqual([undefined, expect.stringContaining('PUBLIC_URL')]);
+  expect(await call('PUT', `https://restow.example/v1/subscriptions/${id}`, CHAT)).toMatchObject({
+    linkBase: 'https://restow.example',
+  });
+});
+
+test('Discord and Teams get their own forms', async () => {
+  const bodyFor = async (url: string) =>
+    (await (await alerted('x'.repeat(3000), { ...CHAT, url })).sent())[0];
+  const discord = await bodyFor('https://discord.com/api/webhooks/1/token');
+  expect(discord).toEqual({
+    content: expect.stringMatching(/^A plan is ready.*\[Open the plan\]\(<https:.*>\)$/s),
+    allowed_mentions: { parse: [] },
+  });
+  expect(discord['content'].length).toBeLessThanOrEqual(2000);
+  expect(Object.keys(await bodyFor('https://discord.com/api/webhooks/1/token/slack'))).toEqual(['text']);
+  expect(await bodyFor('https://a.1.environment.api.powerplatform.com/workflows/1')).toMatchObject({
+    type: 'message',
+    attachments: [
+      {
+        contentType: 'application/vnd.microsoft.card.adaptive',
+        content: { type: 'AdaptiveCard', actions: [{ url: expect.stringContaining('/#/deployments/shop') }] },
+      },
+    ],
+  });
+});
+
+test('a 429 pauses all deliveries and counts no attempt, and a refusal keeps its cause', async () => {
+  const { call, tenant, id } = await alerted('Costs');
+  const send = (now: number, fetch: () => Promise<Response>) =>
+    sendDue({ db: env.DB, fetch, now: () => now, allowsLoopback: false }, { tenant, subscription: id });
+  const deliveries = async () => (await call('GET', `/v1/subscriptions/${id}/deliveries`))['items'];
+  for (let i = 0; i < 6; i++) await call('POST', `/v1/subscriptions/${id}/test`);
+  const busy = async () => new Response('rate_limited', { status: 429, headers: { 'Retry-After': '7' } });
+  for (let now = 2_000; now < 100_000; now += 7_000) expect(await send(now, busy)).toBe(now + 7_000);
+  expect(await deliveries()).toMatchObject(Array(7).fill({ state: 'pending', attempts: 0 }));
+
+  await send(200_000, async () => new Response('channel_not_found\n', { status: 404 }));
+  await send(200_000, () =>
+    Promise.reject(new TypeError('fetch failed', { cause: { code: 'ENETUNREACH' } })),
+  );
+  expect(await deliveries()).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({ result: '404', attempts: 1, detail: 'channel_not_found' }),
+      expect.objectContaining({
+        result: 'unreachable',
+        detail: expect.stringMatching(/ENETUNREACH.*EVENT_HOSTS/),
+      }),
+    ]),
+  );
 });
 
 test.each([

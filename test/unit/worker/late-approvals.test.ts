@@ -106,6 +106,18 @@ test.each([
   expect((await ask('GET', `${plan}/review`)).saving.perHour).toBe(best.bill.whole.saved);
 });
 
+test.each([
+  [{ workloads: ['default/a'] }, 'proposed'],
+  [{ workloads: ['default/c'] }, 'approved'],
+])('if the rule %j comes during its search, a plan under a policy is %s', async (rule, state) => {
+  await ask('PUT', '/snapshot', cluster());
+  await ask('PUT', '/approval-policy', { automatic: true });
+  const { id } = await ask('POST', '/plans', {});
+  expect(await ask('PUT', '/targets', { targets: [], compliance: [rule] })).toEqual({});
+  await endJobs(env.DB, now);
+  expect((await ask('GET', `/plans/${id}`)).state).toBe(state);
+});
+
 test.each([true, false])('outdated moves can be approved if the agent repairs: %s', async (repairs) => {
   const plan = await propose({ repairs, meanwhile: cluster(FULL) });
   expect(await ask('GET', `${plan}/review`)).toMatchObject({
