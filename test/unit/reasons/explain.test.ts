@@ -5,6 +5,7 @@ import { explain } from '../../../src/reasons/explain.ts';
 import type { ReasonsRequest } from '../../../src/reasons/explanation.ts';
 import { readExplanationRequest } from '../../../src/reasons/read-request.ts';
 import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { allFeatures } from '../../generate/all-features.ts';
 
 const engine = createEngine(loadHighsNode);
 
@@ -536,4 +537,12 @@ test("a node group's limit is named where it keeps a node", async () => {
   expect(nodes).toMatchObject([
     { node: 'n1', state: 'kept', reasons: [{ rule: 'group-limit', subject: 'main' }] },
   ]);
+});
+
+test('a plan that takes the room of a waiting pod is no witness for a demand', async () => {
+  const { snapshot, options } = allFeatures(12, 'tiny');
+  const request = readExplanationRequest({ snapshot, options: { ...options, workLimit: 20_000 } });
+  if ('errors' in request) expect.fail(request.errors[0].message);
+  const { nodes } = await ask(request.snapshot, request.options);
+  expect(nodes.filter(({ reasons = [] }) => reasons.length > 0)).not.toEqual([]);
 });
