@@ -13,6 +13,8 @@ import type { PriceBook, Reading } from './format.ts';
 const FITTING = { least: 1 / 30, most: 8 };
 /** A type's list price leaves less doubt than its size. A discounted year must not pass for a month. */
 const MOST_TIMES_LIST = 4;
+/** An hour in cents, read as a month, is 100/730 of the list price. It must not pass for a large discount. */
+const LEAST_MONTHLY_TIMES_LIST = 1 / 5;
 
 export interface Machine {
   readonly name: string;
@@ -56,7 +58,7 @@ export function settle(given: PriceBook, machines: readonly Machine[], currency 
 
 /** Among the prices that can be judged. A price of 0 is the same in every reading. */
 function fittingShare(
-  { nodePrices = {}, prices = [] }: Reading,
+  { nodePrices = {}, prices = [], isMonthly }: Reading,
   machines: readonly Machine[],
   currency: string,
 ): number {
@@ -69,7 +71,8 @@ function fittingShare(
     const listed = builtInType(instanceType)?.price;
     const ratio = timesUsual(price, currency, listed ?? usualPrice(size));
     const most = listed === undefined ? FITTING.most : MOST_TIMES_LIST;
-    return ratio ? [ratio >= FITTING.least && ratio <= most] : [];
+    const least = listed !== undefined && isMonthly ? LEAST_MONTHLY_TIMES_LIST : FITTING.least;
+    return ratio ? [ratio >= least && ratio <= most] : [];
   };
   const judged = [
     ...Object.entries(nodePrices).flatMap(([name, price]) => fits(price, byName.get(name))),

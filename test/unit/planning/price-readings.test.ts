@@ -161,3 +161,11 @@ test('a size with an exponent has the unit of its column', () => {
   const { prices } = book('Type,vCPUs,Memory (GiB),Price per hour\nown,8,3.2E+01,0.2');
   expect(prices).toMatchObject([{ memory: '32Gi' }]);
 });
+
+test('cents per hour are refused, and not read as a cheap month', () => {
+  const { price, said } = priced({
+    cluster: dumpOf(SMALL),
+    prices: book('Instance type,Price\nm5.xlarge,19.2'),
+  });
+  expect([price, said]).toEqual([undefined, expect.stringContaining('an hour or a month')]);
+});
