@@ -5,7 +5,7 @@ import {
   type RestartOptions,
 } from '../../src/model/snapshot/restarts.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { workloadKey } from '../../src/model/snapshot.ts';
+import { refKey, workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import type { Unsupported } from '../execute/plan/capabilities.ts';
 
@@ -78,6 +78,7 @@ export function withPolicy(
   const reasons = new Map(impossible.map(({ workload, reason }) => [workload, reason.slice(0, 200)]));
   for (const { workload, lacks } of (!allowUnprotected && snapshot.alternatives?.unprotected) || [])
     reasons.set(workload, `it lacks ${lacks.join(' and ')}, and policy.allowUnprotected is false`);
+  const held = new Set<string>();
   const workloads = snapshot.workloads.map((workload) => {
     const { namespace = 'default', movable } = workload;
     const isAllowed = namespaces.includes('*') || namespaces.includes(namespace);
@@ -88,9 +89,17 @@ export function withPolicy(
       (mayNotRestart(workload)
         ? `it would restart${notReplicated}, and policy.allowRecreate is false`
         : undefined);
+    if (reason !== undefined) held.add(workloadKey(workload));
     if (movable === false || reason === undefined) return workload;
     // Its controller still replaces its pods, so the reserve must cover it.
     return { ...workload, movable: false, movableReason: reason, rescheduled: workload.rescheduled ?? true };
   });
-  return { ...snapshot, workloads };
+  const { alternatives } = snapshot;
+  // A request that lifts the pin of an only copy must not lift the policy with it.
+  const onlyCopies = alternatives?.onlyCopies?.filter((ref) => !held.has(refKey(ref)));
+  return {
+    ...snapshot,
+    workloads,
+    ...(alternatives && onlyCopies && { alternatives: { ...alternatives, onlyCopies } }),
+  };
 }

@@ -15,6 +15,7 @@ import { spotSaid } from '../kubernetes/pins/annotations.ts';
 import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';
 import { SPOT_SERIES } from '../kubernetes/warnings.ts';
 import { LIMITS } from '../model/limits.ts';
+import { withoutPins } from '../model/replicas/lift-pins.ts';
 import type { OfferNote } from '../model/snapshot/causes.ts';
 import {
   type Alternatives,
@@ -27,7 +28,6 @@ import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { PriceBook } from '../prices/format.ts';
 import { offerPricing } from '../prices/offer-prices.ts';
 import type { ObjectIndex } from './object-index.ts';
-import { withoutPins } from './solve-request.ts';
 
 export interface CatalogSettings extends PriceBook {
   /** The instance types on offer. Default: those of `prices`, or without any the built-in ones. */

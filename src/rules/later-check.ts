@@ -16,6 +16,7 @@ import { unpatchedServices } from '../model/plan/routing-patches.ts';
 import type { Plan, PlanClaim } from '../model/plan.ts';
 import { isSavedPlan } from '../model/read-plan.ts';
 import { type PlanRequest, readPlanRequest } from '../model/read-request.ts';
+import { withoutEmptyDirPins } from '../model/replicas/lift-pins.ts';
 import { waitingReplicas } from '../model/replicas/waiting.ts';
 import { mayCrossBorders } from '../model/request/open-borders.ts';
 import { withBordersOf, withCrossings } from '../model/scheduling/borders.ts';
@@ -124,7 +125,11 @@ function requestFor(
   idle: readonly string[] = [],
 ): CheckRequest {
   const mayCutOff = !plan.options || mayCrossBorders(plan.options);
-  const known = withBordersOf(current, plan.solverVersion, plan.slots);
+  // A deployment's evacuation may lift this pin, which its later uploads have again.
+  const freed = plan.assumptions?.unpin?.includes('only-copy')
+    ? withoutEmptyDirPins(current, 'only-copy')
+    : current;
+  const known = withBordersOf(freed, plan.solverVersion, plan.slots);
   const snapshot = withCompliance(
     underRules(withCrossings(known, plan.slots, mayCutOff), carried),
     carried.rules?.compliance,

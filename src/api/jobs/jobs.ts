@@ -33,10 +33,21 @@ import type { Service } from '../service.ts';
 import { findJob, jobAnswer, jobParams, notFound } from './answer.ts';
 import { endedExample, JOB_FIELDS, Job, metadataOf, queuedExample } from './format.ts';
 
-export const OptionChanges = z.strictObject({ options: Options.optional() }).meta({
-  id: 'OptionChanges',
-  description: 'Options to override. Omitted options are unchanged.',
-});
+export const OptionChanges = z
+  .strictObject({
+    options: Options.optional(),
+    unpin: z
+      .array(z.enum(['only-copy']))
+      .meta({ maxItems: 1 })
+      .optional()
+      .describe(
+        "Only for a deployment's plan with `options.evacuate`: also moves a pod that holds the only copy of an emptyDir, whose data is then lost.",
+      ),
+  })
+  .meta({
+    id: 'OptionChanges',
+    description: 'Options to override. Omitted options are unchanged.',
+  });
 
 const accepted = {
   200: jsonResponse(
@@ -180,7 +191,15 @@ export async function wakeJobs(context: Context<AppEnv>, { wakeJobs, log }: Serv
   );
 }
 
-export const readChanges = fieldsOf(OptionChanges);
+const readFields = fieldsOf(OptionChanges);
+
+export function readChanges(body: unknown, isOfDeployment: boolean = false): ReturnType<typeof readFields> {
+  const changes = readFields(body);
+  if ('errors' in changes || !changes.unpin?.length || (isOfDeployment && changes.options?.evacuate))
+    return changes;
+  const message = "only a deployment's plan with options.evacuate may lift a pin";
+  return { errors: [{ code: 'contradiction', pointer: '/unpin', message }], total: 1 };
+}
 
 function readRetry(body: unknown, { snapshot, options }: PlanRequest): JobRequest | InputErrors {
   const changes = readChanges(body);

@@ -1,7 +1,7 @@
 /** Picks a snapshot's replicas by their pods' names, as `namespace/name`. */
+import { withoutPins } from '../../model/replicas/lift-pins.ts';
 import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
-import { withoutPins } from '../solve-request.ts';
 
 export interface HostedPod {
   readonly pod: string;

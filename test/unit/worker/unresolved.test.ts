@@ -48,7 +48,8 @@ test.each(['plans', 'jobs', 'scores', 'reports'])(
         code: 'conversion',
         cause: 'unresolved',
         subject: 'unmet',
-        message: 'The plan does not meet the request for a (drain). See its field "unmet".',
+        message:
+          'The plan does not meet the request for a (drain). See its field "unmet". Not all of these pods can leave: default/web-0.',
       },
     ]);
   },

@@ -36,6 +36,8 @@ export interface App {
   readonly pullsAlways?: boolean;
   readonly env?: EnvVar[];
   readonly hasScratch?: boolean;
+  /** The name of an emptyDir that holds data. */
+  readonly emptyDir?: string;
   readonly isCrashing?: boolean;
   /** Whether annotations forbid both autoscalers to evict it. */
   readonly isProtected?: boolean;

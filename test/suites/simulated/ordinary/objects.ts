@@ -106,6 +106,7 @@ export function templateOf(app: App, revision = app.revision): Required<PodTempl
           podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart[0].podAffinityTerm] },
         },
       }),
+      ...(app.emptyDir && { volumes: [{ name: app.emptyDir, emptyDir: {} }] }),
       ...(app.hasScratch && { volumes: [{ name: 'tmp', emptyDir: {} }] }),
       ...(kind === 'DaemonSet' && { tolerations: [{ operator: 'Exists' }] }),
       ...(spread && {

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { objections, withPolicy } from '../../../../client/agent/policy.ts';
 import type { Move } from '../../../../src/model/plan.ts';
+import { withoutEmptyDirPins } from '../../../../src/model/replicas/lift-pins.ts';
+import type { Snapshot } from '../../../../src/model/snapshot.ts';
 
 const move = (workload: string, mode: Move['mode'] = 'surge'): Move => ({
   ...{ workload, replica: 'r', from: 'a', to: 'b', mode },
@@ -39,4 +41,20 @@ test('workloads outside the policy are pinned in the snapshot', () => {
     withPolicy({ nodes: [], workloads }, policy).workloads.map((each) => each.movable ?? true);
   expect(movable({ namespaces: ['shop'] })).toEqual([true, false, false]);
   expect(movable({ namespaces: ['*'], allowRecreate: true })).toEqual([true, true, true]);
+});
+
+test('a request that lifts the pin of only copies frees none that the policy protects', () => {
+  const workloads = ['shop', 'bank'].map((namespace) => ({
+    name: 'wiki',
+    namespace,
+    requests: {},
+    replicas: { a: 1 },
+    movable: false,
+    movableReason: 'It holds the only copy.',
+    pins: [{ code: 'only-copy' }],
+  }));
+  const alternatives = { offers: [], onlyCopies: ['shop/wiki', 'bank/wiki'] };
+  const snapshot = { nodes: [], workloads, alternatives } as unknown as Snapshot;
+  const freed = withoutEmptyDirPins(withPolicy(snapshot, { namespaces: ['shop'] }), 'only-copy');
+  expect(freed.workloads.map(({ movable }) => movable)).toEqual([undefined, false]);
 });
