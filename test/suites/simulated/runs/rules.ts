@@ -183,10 +183,12 @@ function* reopens(history: History, { sweeper }: Drawn): Iterable<Finding> {
 function* rollsBack(history: History, { by, goal, sequel, nodes }: Drawn): Iterable<Finding> {
   const [[start], exit] = [history.all('command'), history.untilRest.last('exit')];
   if (exit?.name !== 'rollback' || sequel !== 'rollback' || exit.code === 'killed') return;
-  if (exit.code === 0 && SERVICES.every((name) => `${exit.placed[name]}` === `${start.placed[name]}`)) return;
+  const isRestored = SERVICES.every((name) => `${exit.placed[name]}` === `${start.placed[name]}`);
+  if (exit.code === 0 && isRestored) return;
   yield [
     'a rollback is incomplete',
     {
+      untold: isRestored && history.has('unreachable') && /the server was not told/.test(exit.said),
       partialRollback:
         history.isTroubled || goal === 'make-room' || exit.nodes.length < Object.keys(nodes).length,
       evictsRest: by === 'evict-rest',
