@@ -1,11 +1,11 @@
 /** Carries the stop switch and the service's rejections into the agent's run. */
 
 import { type ClaimedRun, ClaimKeeper, REVOKED } from '../claims/claim-keeper.ts';
+import type { Service } from '../claims/service.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Ledger } from './ledger.ts';
 import type { Order } from './ledger-format.ts';
-import type { Service } from './service.ts';
 import { isStopped, PAUSED, STOPPED } from './stop-switch.ts';
 
 const STOP_CHECK_MS = 2_000;

@@ -1,9 +1,9 @@
 /** Keeps the claim on a service's plan during its run, for the agent and for `restow apply --service`. */
 
-import { type ClaimEnd, ClaimLost, type Service } from '../agent/service.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { headline, reportOf } from '../execute/status/report.ts';
+import { type ClaimEnd, ClaimLost, type Service } from './service.ts';
 
 export const CLAIM_S = 300;
 export const REVOKED = 'the service revoked the claim on the plan';

@@ -1,7 +1,7 @@
 import { byPrecedence } from '../../src/model/approved-by-policy.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { undrainedNodes } from '../../src/planning/drain/obstacles.ts';
-import type { Listed } from '../agent/service.ts';
+import type { Listed } from './service.ts';
 
 /**
  * A claim ends all other approvals, and nobody asks again for a drain. So drains come first, and of those the oldest,

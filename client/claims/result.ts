@@ -5,10 +5,10 @@
 
 import type { Pod } from 'kubernetes-types/core/v1';
 import { someOf } from '../../src/planning/report/wording.ts';
-import type { Result } from '../agent/service.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { listAll } from '../cluster/resources.ts';
 import { occupies } from '../execute/nodes/retention.ts';
+import type { Result } from './service.ts';
 
 export interface Outcome {
   readonly result: Result;

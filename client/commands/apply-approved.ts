@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ABANDONED } from '../agent/abandoned-run.ts';
-import { ClaimLost } from '../agent/service.ts';
 import { CLAIM_S } from '../claims/claim-keeper.ts';
 import { whyUnprofitable } from '../claims/covered.ts';
 import { planOutcome } from '../claims/result.ts';
+import { ClaimLost } from '../claims/service.ts';
 import { connect } from '../cluster/connect.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { Journal, newRunId, UNFINISHED_RUN } from '../execute/journal/journal.ts';

@@ -10,9 +10,9 @@ import {
 } from '../../src/planning/unprotected.ts';
 import { namespaceOf } from '../../src/rules/pod-key.ts';
 import { movesOf, withoutPods } from '../../src/rules/slot-check.ts';
-import type { Terms } from '../agent/service.ts';
 import { RUN_POLICY_FLAGS, runPolicyOf } from '../between/run-policy.ts';
 import { withinClaim } from '../claims/covered.ts';
+import type { Terms } from '../claims/service.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { connect } from '../cluster/connect.ts';

@@ -3,9 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../src/model/plan.ts';
 import { readPlan } from '../../src/model/read-plan.ts';
 import { errorLine } from '../../src/model/values/error-list.ts';
-import type { Listed, Service } from '../agent/service.ts';
 import { revealed } from '../anonymous/pseudonyms.ts';
 import { drainedNodes, inClaimOrder } from '../claims/drains-first.ts';
+import type { Listed, Service } from '../claims/service.ts';
 import { Failure } from '../terminal/failure.ts';
 
 /** @returns undefined if no plan is approved @throws Failure */

@@ -1,5 +1,5 @@
 /** Finds the server whose plan a command applies. */
-import { Service } from '../agent/service.ts';
+import { Service } from '../claims/service.ts';
 import { withoutCredentials } from '../cluster/prometheus.ts';
 import { UsageError } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { Service } from '../../../client/agent/service.ts';
+import { Service } from '../../../client/claims/service.ts';
 import { approvedPlan } from '../../../client/served/approved-plan.ts';
 import { startTestServer } from '../../unit/server/test-server.ts';
 import { ask } from '../released/inputs.ts';

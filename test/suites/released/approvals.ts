@@ -1,6 +1,6 @@
 /** Approvals of outdated moves, between today's agents and servers and released ones. */
 import assert from 'node:assert/strict';
-import { Service } from '../../../client/agent/service.ts';
+import { Service } from '../../../client/claims/service.ts';
 import { withRetained } from '../../generate/retained.ts';
 import { ask } from './inputs.ts';
 

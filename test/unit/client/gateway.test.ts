@@ -1,6 +1,6 @@
 /** The command and the agent, when a gateway answers in the service's place. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { Service } from '../../../client/agent/service.ts';
+import { Service } from '../../../client/claims/service.ts';
 import { plan } from '../../../client/library.ts';
 import { service } from '../../../client/planner/service.ts';
 import { readExample } from '../../../scripts/examples/read.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { agentConfig } from '../../../../client/agent/config.ts';
 import { Orders } from '../../../../client/agent/orders.ts';
-import type { Service } from '../../../../client/agent/service.ts';
+import type { Service } from '../../../../client/claims/service.ts';
 import { check } from '../../../../client/commands/check.ts';
 import { drain } from '../../../../client/commands/drain.ts';
 import { resume } from '../../../../client/commands/resume.ts';

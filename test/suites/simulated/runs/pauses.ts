@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConfigMap } from 'kubernetes-types/core/v1';
-import { Service } from '../../../../client/agent/service.ts';
+import { Service } from '../../../../client/claims/service.ts';
 import { ApiError } from '../../../../client/cluster/api-error.ts';
 import { abort } from '../../../../client/commands/abort.ts';
 import { commit } from '../../../../client/commands/commit.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { agentConfig } from '../../../../client/agent/config.ts';
 import { Orders } from '../../../../client/agent/orders.ts';
-import { ClaimLost, type Service } from '../../../../client/agent/service.ts';
+import { ClaimLost, type Service } from '../../../../client/claims/service.ts';
 import { abort } from '../../../../client/commands/abort.ts';
 import { apply } from '../../../../client/commands/apply.ts';
 import type { Command } from '../../../../client/commands/command.ts';

@@ -2,7 +2,7 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { afterAll, expect, test } from 'vitest';
 import { Agent } from '../../../../client/agent/agent.ts';
 import { agentConfig } from '../../../../client/agent/config.ts';
-import { Service } from '../../../../client/agent/service.ts';
+import { Service } from '../../../../client/claims/service.ts';
 import { readExample } from '../../../../scripts/examples/read.ts';
 import { deployment, node } from '../../kubernetes/objects.ts';
 import { startTestServer } from '../../server/test-server.ts';

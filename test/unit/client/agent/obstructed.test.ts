@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { Service } from '../../../../client/agent/service.ts';
+import { Service } from '../../../../client/claims/service.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 

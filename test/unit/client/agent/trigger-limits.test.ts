@@ -1,7 +1,7 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { Service } from '../../../../client/agent/service.ts';
 import { statusText } from '../../../../client/agent/status.ts';
 import { TriggerLimits } from '../../../../client/agent/trigger-limits.ts';
+import { Service } from '../../../../client/claims/service.ts';
 import * as outbound from '../../../../outbound/fetch.ts';
 import { problemBody, problemResponse } from '../../../../src/api/http/problem.ts';
 import { slowZoneSnapshot } from '../../../generate/slow-zone.ts';

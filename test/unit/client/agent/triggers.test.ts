@@ -2,8 +2,8 @@
 import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { agentConfig, Config } from '../../../../client/agent/config.ts';
-import { Service } from '../../../../client/agent/service.ts';
 import { TriggerLimits } from '../../../../client/agent/trigger-limits.ts';
+import { Service } from '../../../../client/claims/service.ts';
 import * as outbound from '../../../../outbound/fetch.ts';
 import { migrate } from '../../../../server/database.ts';
 import { asD1 } from '../../../../server/sqlite-d1.ts';
