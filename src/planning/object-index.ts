@@ -1,7 +1,8 @@
 import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
-import { isService, withTargetTypes } from '../kubernetes/input/add-ons.ts';
+import { isService } from '../kubernetes/input/add-ons.ts';
 import { type Kind, type Kinds, kindNamed } from '../kubernetes/input/kinds.ts';
+import { withTargetTypes } from '../kubernetes/input/load-balancers.ts';
 import { describesNodeGroups } from '../kubernetes/input/prune.ts';
 import { isUsageObject, type UsageKind } from '../kubernetes/input/usage-objects.ts';
 import { replicasOf } from '../model/replicas/replicas.ts';

@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { JsonRecord } from '../../../src/input/record.ts';
 import { servicesByPod } from '../../../src/input/service-selectors.ts';
-import { TARGET_TYPES } from '../../../src/kubernetes/input/add-ons.ts';
+import { TARGET_TYPES } from '../../../src/kubernetes/input/load-balancers.ts';
 import { balancerNeed, REGISTRATION_S } from '../../../src/planning/unprotected.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { isReady, uidOf } from '../objects/pods.ts';

@@ -2,7 +2,7 @@
 
 import type { Pod, Service } from 'kubernetes-types/core/v1';
 import type { JsonRecord } from '../../../src/input/record.ts';
-import { withTargetTypes } from '../../../src/kubernetes/input/add-ons.ts';
+import { withTargetTypes } from '../../../src/kubernetes/input/load-balancers.ts';
 import { perObject } from '../../../src/model/values/memoized.ts';
 import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
 import { readBindings } from '../../cluster/add-ons.ts';

@@ -1,7 +1,7 @@
 /** Finds the pods whose limits were raised in place. A replacement would get the old ones, and be killed or throttled. */
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { parseQuantity } from '../../model/quantity.ts';
-import { CPU_BOOST_MARK, MEMORY_RESIZER_MARKS, VPA_MARKS } from '../input/add-ons.ts';
+import { CPU_BOOST_MARK, MEMORY_RESIZER_MARKS, VPA_MARKS } from '../input/webhook-marks.ts';
 import type { Reason } from '../pins/reasons.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import type { Owner } from '../workloads/owners.ts';

@@ -3,7 +3,7 @@ import { type JsonRecord, recordAt } from '../../input/record.ts';
 import { meets } from '../../model/scheduling/node-selection.ts';
 import { HOSTNAME } from '../../model/scheduling/pod-selection.ts';
 import type { NodeSelectorRequirement } from '../../model/snapshot/node-scheduling.ts';
-import { selectorText } from '../input/add-ons.ts';
+import { selectorText } from '../input/load-balancers.ts';
 import { selectingKindOf } from '../input/selecting-kinds.ts';
 import type { ClusterNode } from './node.ts';
 import { selectorIn } from './node-filter.ts';

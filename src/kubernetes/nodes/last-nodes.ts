@@ -8,7 +8,7 @@ import { byName, occupiedNodes } from '../../model/snapshot/placement.ts';
 import { withFacts } from '../../model/snapshot/with-facts.ts';
 import type { Node, Snapshot, Workload } from '../../model/snapshot.ts';
 import { groupOfNode } from '../groups/templates.ts';
-import { isUnassigned } from '../input/add-ons.ts';
+import { isUnassigned } from '../input/load-balancers.ts';
 import { balancedRegions, cloudRegions } from '../machines/cloud-regions.ts';
 import { EXCLUDED, REMOVABLE } from '../pins/annotations.ts';
 import { pinCodesOf, TEMPORARY_PINS } from '../pins/reasons.ts';

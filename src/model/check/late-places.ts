@@ -1,5 +1,5 @@
 import { hopsOf } from '../network/call-delay.ts';
-import { routeUnder } from '../network/routes.ts';
+import { eventualRoutes } from '../network/routes.ts';
 import { pendingParts } from '../replicas/owners.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { refKey, workloadKey } from '../snapshot.ts';
@@ -39,12 +39,12 @@ export function latePlaces(
     new Set(places.get(key)?.flatMap(({ node }) => network.of[indexed.findNode(node) ?? -1] ?? []));
   const end: Locations = (key) => moved(key).union(placed(key));
 
+  const routeOf = eventualRoutes(snapshot);
   const lateCalls = calls.flatMap(({ maxLatencyMicroseconds: limit, reach, ...ends }) => {
     const [from, to] = [refKey(ends.from), refKey(ends.to)];
     if (limit === undefined || !(places.has(from) || places.has(to))) return [];
-    const { routing } = stated.get(to) ?? {};
     const { pending = 0 } = stated.get(parts.get(to) ?? to) ?? {};
-    const call = { nearest: reach === 'nearest', route: reach ? undefined : routeUnder(routing) };
+    const call = { nearest: reach === 'nearest', route: routeOf({ from, to, reach }) };
     const worst = (callers: ReadonlySet<number>, callees: ReadonlySet<number>): number =>
       callees.size === 0
         ? 0

@@ -1,5 +1,5 @@
 import { hopsOf } from '../network/call-delay.ts';
-import { routeUnder, zonesOfLocations } from '../network/routes.ts';
+import { eventualRoutes, zonesOfLocations } from '../network/routes.ts';
 import { byName } from '../snapshot/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { refKey, workloadKey } from '../snapshot.ts';
@@ -25,7 +25,7 @@ export function roomLatency(
     const template = ofPending.get(part);
     if (template !== undefined) ofPending.set(key, template);
   }
-  const routes = new Map(workloads.map((each) => [workloadKey(each), routeUnder(each.routing)]));
+  const routeOf = eventualRoutes(snapshot);
   const limitOf = (
     refs: readonly string[],
     microseconds?: number,
@@ -46,7 +46,7 @@ export function roomLatency(
   const routesAlong = hopsOf(snapshot);
   const limits = [
     ...calls.flatMap(({ from, to, maxLatencyMicroseconds: limit, reach }) =>
-      limitOf([from, to], limit, reach === 'all' ? undefined : (reach ?? routes.get(refKey(to)))),
+      limitOf([from, to], limit, reach === 'all' ? undefined : (reach ?? routeOf({ from, to }))),
     ),
     ...paths.flatMap((path) => {
       const hops = routesAlong(path).map((route, hop) =>

@@ -1,10 +1,10 @@
 import { money } from '../decimal.ts';
 import { latencyTable, locationOf, NEAR_MICROSECONDS } from '../network/latency-table.ts';
-import { routeUnder, zonesOfLocations } from '../network/routes.ts';
+import { eventualRoutes, zonesOfLocations } from '../network/routes.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { resourceUnits } from '../quantity.ts';
 import { statedZone } from '../scheduling/zones.ts';
-import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+import { refKey, type Snapshot } from '../snapshot.ts';
 import { locationsOf } from './latency.ts';
 import type { RoomNetwork } from './room-form.ts';
 import type { Traffic } from './traffic.ts';
@@ -15,12 +15,12 @@ export function roomNetwork(
   indices: ReadonlyMap<string, number>,
   { communicationPrice = '0' }: ResolvedOptions,
 ): RoomNetwork {
-  const { nodes, workloads, calls: stated = [] } = snapshot;
-  const routes = new Map(workloads.map((each) => [workloadKey(each), routeUnder(each.routing)]));
+  const { nodes, calls: stated = [] } = snapshot;
+  const routeOf = eventualRoutes(snapshot);
   const calls = stated.flatMap(({ reach, stress = 0, ...ends }): Traffic[] => {
     const [from, to] = [indices.get(refKey(ends.from)), indices.get(refKey(ends.to))];
     if (from === undefined || to === undefined) return [];
-    const route = reach ? undefined : routes.get(refKey(ends.to));
+    const route = routeOf({ ...ends, reach });
     const bytes = Number(resourceUnits('stress', stress));
     return [
       { from, to, stress: bytes, ...(route && { route }), ...(reach === 'nearest' && { isRouted: true }) },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { addedTrafficCost } from '../../../client/agent/traffic.ts';
+import { addedTrafficCost } from '../../../client/claims/added-traffic.ts';
 import { verdictOn } from '../../../src/approval/verdict.ts';
 import { parseYaml } from '../../../src/input/yaml.ts';
 import type { CheckAnswer } from '../../../src/model/check/answer.ts';
