@@ -3,6 +3,7 @@ ALTER TABLE `deployment_plans` ADD `approval_reason` text;--> statement-breakpoi
 ALTER TABLE `deployment_plans` ADD `approved_saving` text;--> statement-breakpoint
 ALTER TABLE `deployment_plans` ADD `has_begun` integer;--> statement-breakpoint
 ALTER TABLE `deployment_plans` ADD `compliance_version` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
+ALTER TABLE `deployment_plans` ADD `is_obsolete` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
 ALTER TABLE `deployments` ADD `accepts_any_cluster` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
 ALTER TABLE `deployments` ADD `has_refused_cluster` integer DEFAULT 0 NOT NULL;--> statement-breakpoint
 ALTER TABLE `deployments` ADD `compliance_version` integer DEFAULT 0 NOT NULL;--> statement-breakpoint

@@ -3,6 +3,7 @@ ALTER TABLE deployment_plans ADD approval_reason text COLLATE "C";
 ALTER TABLE deployment_plans ADD approved_saving text COLLATE "C";
 ALTER TABLE deployment_plans ADD has_begun bigint;
 ALTER TABLE deployment_plans ADD compliance_version bigint NOT NULL DEFAULT 0;
+ALTER TABLE deployment_plans ADD is_obsolete bigint NOT NULL DEFAULT 0;
 ALTER TABLE deployments ADD accepts_any_cluster bigint NOT NULL DEFAULT 0;
 ALTER TABLE deployments ADD has_refused_cluster bigint NOT NULL DEFAULT 0;
 ALTER TABLE deployments ADD compliance_version bigint NOT NULL DEFAULT 0;

@@ -24,6 +24,7 @@ import { occupiedNodes } from '../model/snapshot/placement.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
 import { forbiddenRemovals } from './removals.ts';
+import { movesOf } from './slot-check.ts';
 import { type Carried, carriedBy, exclusionNow, underRules } from './under-rules.ts';
 
 /** What binds a plan that was written by hand, beside its moves. */
@@ -60,7 +61,8 @@ export function laterCheck(
   const request = requestFor(current, { ...plan, slots }, carried, idleSince(plan, current));
   return {
     request,
-    verdict(answer) {
+    verdict(whole) {
+      const answer = withoutShrunkLimit(whole, plan);
       const found = [
         ...unpatchedServices(plan, current),
         ...(isWhole(plan) ? forbiddenRemovals(plan, current) : []),
@@ -71,6 +73,14 @@ export function laterCheck(
       return { ...answer, valid: false, violations, total: answer.total + found.length };
     },
   };
+}
+
+/** The checker fits `maxMoves` to the replicas that may still move. Beside the pin that caused it, that is no news. */
+function withoutShrunkLimit(answer: CheckAnswer, { options, slots }: PlanClaim): CheckAnswer {
+  const violations = answer.violations.filter(({ rule }) => rule !== 'max-moves');
+  const keepsOwnLimit = movesOf(slots).length <= (options?.maxMoves ?? Infinity);
+  if (!keepsOwnLimit || violations.length === 0) return answer;
+  return { ...answer, violations, total: answer.total - (answer.violations.length - violations.length) };
 }
 
 /** `laterCheck` with the checker of this process. */

@@ -11,24 +11,19 @@ export function audit({ db, tenant }: TenantStore, entry: AuditEntry): Statement
   return db.insert(auditEntries).values({ tenant, ...entry });
 }
 
-/** The actors who have approved a plan, the earliest first. */
-export async function approversOf(
+/** The actors who have approved or rejected a plan, the earliest first. */
+export async function decidersOf(
   { db, tenant }: TenantStore,
   plan: { id: string; createdAt: number },
+  action: 'approvePlan' | 'rejectPlan',
 ): Promise<string[]> {
   const { actor, createdAt } = auditEntries;
-  const approvals = await db
+  const decisions = await db
     .select({ actor })
     .from(auditEntries)
-    .where(
-      matching(
-        auditEntries,
-        { tenant, action: 'approvePlan', subject: plan.id },
-        gte(createdAt, plan.createdAt),
-      ),
-    )
+    .where(matching(auditEntries, { tenant, action, subject: plan.id }, gte(createdAt, plan.createdAt)))
     .orderBy(asc(createdAt));
-  return approvals.map((approval) => approval.actor);
+  return decisions.map((decision) => decision.actor);
 }
 
 export function listAudit({ db, tenant }: TenantStore, page: Page): Promise<AuditEntry[]> {

@@ -1,5 +1,8 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
-import { eraseDeployment, listDeployments } from '../../store/deployments.ts';
+import { listOverviews, type OverviewRow } from '../../store/deployment-overview.ts';
+import { plansById } from '../../store/deployment-plans.ts';
+import { eraseDeployment, listDeployments, type StoredDeployment } from '../../store/deployments.ts';
+import type { TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
@@ -13,11 +16,18 @@ import {
   findDeployment,
 } from './format.ts';
 import { DeploymentTotal, overviews, totalsOf } from './overview.ts';
+import { DeploymentPlan, planShown } from './plan-format.ts';
+
+const LatestPlans = z.strictObject({ deployment: z.string(), plans: z.array(DeploymentPlan) }).meta({
+  id: 'LatestPlans',
+  description: "A deployment's newest plan, after any other that is being applied.",
+});
 
 const DeploymentList = z
   .strictObject({
     ...listOf(Deployment, 'DeploymentPage').shape,
     totals: z.array(DeploymentTotal).optional().describe('Of all pages, for each currency.'),
+    latestPlans: z.array(LatestPlans).optional().describe('For the deployments of this page.'),
   })
   .meta({ id: 'DeploymentList' });
 
@@ -41,12 +51,19 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
         ...known.deployment,
         known,
       }));
-      const figures = await overviews(storeOf(context), service.now());
+      const all = await listOverviews(storeOf(context));
+      const figures = await overviews(storeOf(context), service.now(), all);
       const list = toList(rows, page, ({ name, known }) => ({
         ...deploymentShown(known),
         overview: figures.get(name),
       }));
-      return context.json({ ...list, totals: totalsOf(figures.values()) });
+      const latestPlans = await latestPlansOf(
+        storeOf(context),
+        rows.slice(0, list.items.length),
+        all,
+        service.now(),
+      );
+      return context.json({ ...list, totals: totalsOf(figures.values()), latestPlans });
     },
   );
 
@@ -84,4 +101,29 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       return context.body(null, 204);
     },
   );
+}
+
+async function latestPlansOf(
+  store: TenantStore,
+  listed: readonly StoredDeployment[],
+  rows: readonly OverviewRow[],
+  now: number,
+): Promise<z.infer<typeof LatestPlans>[]> {
+  const idsOf = new Map(
+    rows.map(({ id, claimedPlan, lastPlan }) => [
+      id,
+      [...new Set([claimedPlan ?? [], lastPlan ?? []].flat())],
+    ]),
+  );
+  const stored = await plansById(
+    store,
+    listed.flatMap(({ id }) => idsOf.get(id) ?? []),
+  );
+  const byId = new Map(stored.map((plan) => [plan.id, plan]));
+  return listed.map((deployment) => ({
+    deployment: deployment.name,
+    plans: (idsOf.get(deployment.id) ?? [])
+      .flatMap((id) => byId.get(id) ?? [])
+      .map((plan) => planShown(plan, deployment, now)),
+  }));
 }

@@ -57,6 +57,10 @@ export const DeploymentPlan = z
       ),
     snapshot: z.string().describe('ID of the planned snapshot.'),
     isCurrent: z.boolean().describe('Whether the planned snapshot is the latest.'),
+    isObsolete: z
+      .boolean()
+      .optional()
+      .describe('Set on a proposed plan whose nodes are empty or gone already.'),
     job: z.string().describe('ID of the job that computes the plan.'),
     best: BestPlan.optional(),
     claim: Claim.optional(),
@@ -116,6 +120,7 @@ export function planShown(
     ...(approvedBy && { approvedBy }),
     snapshot,
     isCurrent: snapshot === deployment.snapshot,
+    ...(plan.state === 'proposed' && plan.isObsolete === 1 && { isObsolete: true }),
     job,
     ...(summary !== null && {
       best: JSON.parse(summary) as z.infer<typeof BestPlan>,

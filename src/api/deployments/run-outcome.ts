@@ -1,4 +1,4 @@
-/** How much of a plan was applied by a run that failed or was rejected. It is read from snapshots, so it serves every executor. */
+/** How much of a plan was applied by a run that did not finish. It is read from snapshots, so it serves every executor. */
 
 import { z } from '@hono/zod-openapi';
 import { coverageOf } from '../../approval/coverage.ts';
@@ -7,12 +7,8 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { remainingSlots } from '../../planning/remaining-moves.ts';
 import type { Solved } from '../../planning/solve-request.ts';
 import { movesOf } from '../../rules/slot-check.ts';
-import type { StoredDeploymentPlan } from '../../store/deployment-plans.ts';
-import { type StoredSnapshot, snapshotAfter } from '../../store/deployments.ts';
-import type { TenantStore } from '../../store/tenant-store.ts';
-
-/** A later snapshot says more about the cluster's own changes than about the run. */
-const WITHIN_MS = 3_600_000;
+import { mayHaveRun } from '../../store/deployment-plans.ts';
+import type { Found } from './change.ts';
 
 export const RunOutcome = z
   .strictObject({
@@ -22,17 +18,16 @@ export const RunOutcome = z
   .meta({
     id: 'RunOutcome',
     description:
-      'The first snapshot after a run that failed or was rejected, compared with the plan. Absent if none came within an hour.',
+      'The latest snapshot after a run that failed, was rejected or was interrupted, compared with the plan. Absent once another run has begun.',
   });
 
-/** The snapshot that shows how far a plan's run has come, if the run has failed or was rejected. */
-export async function snapshotAfterRun(
-  store: TenantStore,
-  { deployment, state, claim, changedAt }: StoredDeploymentPlan,
-): Promise<StoredSnapshot | undefined> {
-  if ((state !== 'failed' && state !== 'rejected') || claim === null) return undefined;
-  const snapshot = await snapshotAfter(store, deployment, changedAt);
-  return snapshot && snapshot.createdAt <= changedAt + WITHIN_MS ? snapshot : undefined;
+/** Whether the latest snapshot shows how far the plan's unfinished run has come. An executor may upload before it reports its end. */
+export function showsOutcome({ deployment, snapshot, plan, state }: Found): boolean {
+  if (!['failed', 'rejected', 'lapsed'].includes(state) || plan.claim !== deployment.claims) return false;
+  const hasChanged = snapshot.id !== plan.approvedFor;
+  return state === 'lapsed'
+    ? mayHaveRun(plan) && hasChanged
+    : hasChanged || snapshot.confirmedAt >= plan.changedAt;
 }
 
 export function outcomeOf({ request, plan }: Solved, after: Snapshot): z.infer<typeof RunOutcome> {

@@ -13,9 +13,14 @@ const UNHASHED = [FACTS_MARK.code, 'left-out', 'idle-option', 'stale-names', 'st
  * The snapshot as the plan's release knew it, and the digest that the plan must state. That of an earlier release counts
  * if it matches. Such a release routed each call by its callee alone.
  */
-export async function asPlanned(snapshot: Snapshot, options: Options, plan: PlanClaim): Promise<{ snapshot: Snapshot; digest: string }> {
+export async function asPlanned(
+  snapshot: Snapshot,
+  options: Options,
+  plan: PlanClaim,
+): Promise<{ snapshot: Snapshot; digest: string }> {
   const current = await snapshotDigest(snapshot, options);
-  if (plan.snapshotDigest === undefined || plan.snapshotDigest === current) return { snapshot, digest: current };
+  if (plan.snapshotDigest === undefined || plan.snapshotDigest === current)
+    return { snapshot, digest: current };
   const earlier = await sha256(canonicalText(inEarlierForm(snapshot), options));
   if (plan.snapshotDigest !== earlier) return { snapshot, digest: current };
   const { routing: _, partlyCalled: __, ...facts } = snapshot.facts ?? {};

@@ -53,7 +53,13 @@ test.each([
 });
 
 test("a node's address names it too, and a store without the cluster has no own series", () => {
-  const byAddress = { namespace: 'shop', pod: 'mail-1', job: 'kubelet', instance: '10.0.0.1:10250', site: 'a' };
+  const byAddress = {
+    namespace: 'shop',
+    pod: 'mail-1',
+    job: 'kubelet',
+    instance: '10.0.0.1:10250',
+    site: 'a',
+  };
   const other = series('mail-2', 'z1', { site: 'b' });
   expect(ownSeries([byAddress, other], CLUSTER)?.matchers).toEqual(['site!="b"']);
   expect(ownSeries([other], CLUSTER)).toBeUndefined();

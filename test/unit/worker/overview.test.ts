@@ -2,6 +2,7 @@ import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import hand from '../../../examples/hand/snapshot.json';
+import { applyPlan } from '../../../src/model/apply-plan.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
 import { endJobs } from './end-jobs.ts';
 import { startApp } from './start-app.ts';
@@ -161,4 +162,24 @@ test("the metrics have each deployment's known amounts, with their currency", as
     'restow_deployment_planned_saving_per_month{deployment="paris",currency="EUR"} 7300',
     'restow_deployment_realized_saving_per_month{deployment="shop",currency="USD"} 292',
   ]);
+});
+
+test('a plan whose moves others have made waits for nobody, and a decision names the state that it saw', async () => {
+  await call('PUT', 'deployments/overtaken/snapshot', hand);
+  const { id } = await call('POST', 'deployments/overtaken/plans', {});
+  await endJobs();
+  const path = `deployments/overtaken/plans/${id}`;
+  const listed = async () => {
+    const { items, latestPlans } = await call('GET', 'deployments?limit=1');
+    return [items[0].overview.waitingApprovals, latestPlans[0].plans[0].isObsolete];
+  };
+  const { plan } = await call('GET', path);
+  await call('PUT', 'deployments/overtaken/snapshot', applyPlan(hand, plan));
+  expect(await listed()).toEqual([0, true]);
+  expect(await call('GET', `${path}/review`)).toMatchObject({ objection: 'its moves have all been made' });
+  await call('PUT', 'deployments/overtaken/snapshot', hand);
+  expect(await listed()).toEqual([1, undefined]);
+
+  expect(await call('POST', `${path}/reject`, { state: 'approved' })).toMatchObject({ status: 409 });
+  expect(await call('POST', `${path}/reject`, { state: 'proposed' })).toMatchObject({ state: 'rejected' });
 });

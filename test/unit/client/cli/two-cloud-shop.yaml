@@ -1,10 +1,42 @@
 # A shop in two clouds. Prices, delays and traffic are examples.
 nodes:
-  - { name: aws-1, location: aws-ireland, labels: { cloud: aws }, pricePerHour: 0.20, allocatable: { cpu: 4 } }
-  - { name: aws-2, location: aws-ireland, labels: { cloud: aws }, pricePerHour: 0.20, allocatable: { cpu: 4 } }
-  - { name: aws-3, location: aws-ireland, labels: { cloud: aws }, pricePerHour: 0.20, allocatable: { cpu: 4 }, billedWhenEmpty: false }
-  - { name: azure-1, location: azure-dublin, labels: { cloud: azure }, pricePerHour: 0.18, allocatable: { cpu: 4 } }
-  - { name: azure-2, location: azure-dublin, labels: { cloud: azure }, pricePerHour: 0.22, allocatable: { cpu: 4 }, billedWhenEmpty: false }
+  - {
+      name: aws-1,
+      location: aws-ireland,
+      labels: { cloud: aws },
+      pricePerHour: 0.20,
+      allocatable: { cpu: 4 },
+    }
+  - {
+      name: aws-2,
+      location: aws-ireland,
+      labels: { cloud: aws },
+      pricePerHour: 0.20,
+      allocatable: { cpu: 4 },
+    }
+  - {
+      name: aws-3,
+      location: aws-ireland,
+      labels: { cloud: aws },
+      pricePerHour: 0.20,
+      allocatable: { cpu: 4 },
+      billedWhenEmpty: false,
+    }
+  - {
+      name: azure-1,
+      location: azure-dublin,
+      labels: { cloud: azure },
+      pricePerHour: 0.18,
+      allocatable: { cpu: 4 },
+    }
+  - {
+      name: azure-2,
+      location: azure-dublin,
+      labels: { cloud: azure },
+      pricePerHour: 0.22,
+      allocatable: { cpu: 4 },
+      billedWhenEmpty: false,
+    }
 
 workloads:
   - { name: db, requests: { cpu: 2 }, replicas: { aws-1: 1 }, movable: false }
