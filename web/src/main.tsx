@@ -1,10 +1,11 @@
+import { useTitle } from './ui/use-title.ts';
 import './no-eval.ts';
 import './styles/index.css';
 import { type JSX, render } from 'preact';
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
 import { finishSignIn } from './api/issuer-sign-in.tsx';
 import { Problem } from './api/problem.tsx';
-import { hasKey, signOut, useKeyVersion } from './api/session.ts';
+import { hasKey, hasSignOutFailed, signOut, useKeyVersion } from './api/session.ts';
 import { Planner } from './planner/planner.tsx';
 import { DeploymentPage } from './team/deployment.tsx';
 import { Deployments } from './team/deployments.tsx';
@@ -12,6 +13,7 @@ import { Review } from './team/review.tsx';
 import { Header } from './ui/parts.tsx';
 
 function Team({ name, id }: { name?: string; id?: string }): JSX.Element {
+  useTitle(name ? `${id ? 'Plan for ' : ''}${name}` : 'Deployments');
   if (!name) return <Deployments />;
   return id ? <Review name={name} id={id} /> : <DeploymentPage name={name} />;
 }
@@ -56,6 +58,12 @@ function App(): JSX.Element {
         )}
       </Header>
       <main tabIndex={-1}>
+        {hasSignOutFailed && !hasKey() && (
+          <p class="notice" role="status">
+            This tab has forgotten your key, but the server has not confirmed the sign-out. A session from
+            your identity provider expires within the hour.
+          </p>
+        )}
         <Planner isVisible={!team} />
         {team && <Team key={hash} name={team[1]} id={team[2]} />}
       </main>

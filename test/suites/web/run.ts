@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { inTier } from '../../../scripts/test-tiers.ts';
 import { launch } from './browser.ts';
 import { calls } from './calls.ts';
+import { decisions } from './decisions.ts';
 import { failures } from './failures.ts';
 import { firstUse } from './first-use.ts';
 import { cleanUp, company, local, team } from './harness.ts';
@@ -18,7 +19,7 @@ import { views } from './views.ts';
 
 const QUICK = { ...planning, ...firstUse, ...calls, ...failures, ...approvals, ...signIns };
 /** These wait for polls and for a claim to expire, or plan several times. */
-const SLOW = { ...reviews, ...runs, ...settings, ...views };
+const SLOW = { ...decisions, ...reviews, ...runs, ...settings, ...views };
 
 const browser = await launch();
 const tally = { passed: 0, failed: 0 };

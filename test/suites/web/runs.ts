@@ -36,7 +36,7 @@ export const runs: Cases = {
     await see(region(page, 'Change in the bill'), '584.00 → 292.00');
   },
 
-  async 'runs: the list shows a run, and a failed rejection is sent again'(page) {
+  async 'runs: the list shows a run, and a rejection without an answer waits for another click'(page) {
     const path = await claimed('stopped', 600);
     await call('POST', `${await planShop('stopped', { maxMoves: 5 })}/reject`, {});
     await open(page, 'deployments');
@@ -49,15 +49,21 @@ export const runs: Cases = {
     await button(page, 'Reject').click();
     await page.route('**/reject', (route) => route.abort('connectionreset'));
     await button(page, 'Stop the run').click();
-    await see(region(page, 'Decision'), 'The rejection has failed. The run goes on.');
+    await see(region(page, 'Decision'), 'The result of the rejection is unknown');
     assert.equal((await call('GET', path)).state, 'claimed');
     await page.unrouteAll();
-    await button(page, 'Try again').click();
-    await see(region(page, 'Decision'), /^Rejected.*after its run had begun/);
+    assert.equal(await button(page, 'Try again').count(), 0);
+    await button(page, 'Reject').click();
+    await button(page, 'Stop the run').click();
+    await see(region(page, 'Decision'), /^Rejected.*after its run had begun.*Rejected by \w/);
+    await uploadShop('stopped');
+    await see(region(page, 'Decision'), '0 of 2 planned moves made');
     await uploadShop('stopped', ({ workloads }) => {
       workloads[1].replicas = { 'fra-1': 1 };
     });
     await see(region(page, 'Decision'), '1 of 2 planned moves made');
+    await uploadShop('stopped', moveAll);
+    await see(region(page, 'Decision'), /All moves were made.*2 of 2/);
   },
 
   async 'runs: an outage, a server that hangs and a revoked key each get one card'(page) {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import { list, node, statefulSet } from '../../unit/kubernetes/objects.ts';
-import { button, type Cases, downloaded, example, region, see, upload } from './harness.ts';
+import { button, type Cases, downloaded, example, region, restow, see, upload } from './harness.ts';
 
 const planOf = async (page: Page) => JSON.parse(await downloaded(page, 'plan.json'));
 
@@ -41,6 +41,37 @@ export const settings: Cases = {
     await page.setViewportSize({ width: 375, height: 740 });
     const saving = await page.locator('td[data-title="Saving per month"]').first().boundingBox();
     assert.ok(saving.x + saving.width <= 375, 'the saving is cut off');
+  },
+
+  async 'settings: the form shows what the server has resolved, and what a saved request permits'(page) {
+    const snapshot = { ...example('shop/snapshot'), defaults: { nodesPerSlot: 1 } };
+    await upload(page, 'shop.json', { snapshot, options: { latencyFloorMicroseconds: 1000 } });
+    await button(page, 'Change options').click();
+    assert.ok(await page.getByLabel('Keep calls as fast').isChecked());
+    assert.equal(await page.getByLabel('Nodes per slot').getAttribute('placeholder'), '1');
+
+    await button(page, 'Start over').click();
+    const converted = JSON.parse(await restow('snapshot', 'examples/bill/dump.json', '-o', 'json'));
+    await upload(page, 'saved.json', { snapshot: converted, catalog: true });
+    await button(page, 'Change options').click();
+    const catalog = page.getByLabel('Cheaper instance types', { exact: true });
+    assert.ok(await catalog.isChecked());
+    await page.getByLabel('Goal').selectOption('rebalance');
+    assert.deepEqual([await catalog.isChecked(), await catalog.isDisabled()], [false, true]);
+  },
+
+  async 'settings: the example in two clouds is planned, and a file that is dropped on it replaces it'(page) {
+    await button(page, 'Two clouds').click();
+    await see(region(page, 'Summary'), 'Save 323 USD');
+    await page.evaluate(
+      (text) => {
+        const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File([text], 'shop.json'));
+        document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+      },
+      JSON.stringify(example('shop/snapshot')),
+    );
+    await see(region(page, 'Summary'), 'Save 292 USD');
   },
 
   async 'settings: another goal ends making room'(page) {

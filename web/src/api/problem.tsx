@@ -98,14 +98,15 @@ function SignIn({ onDone }: { onDone?: () => void }): JSX.Element {
       {issuers.length > 0 && <IssuerButtons issuers={issuers} />}
       <p class="muted">
         {issuers.length > 0 ? 'Or ask' : 'Ask'} your administrator for a key, or create the first with{' '}
-        <code>restow first-key</code>. It is kept until you close this tab.
+        <code>restow first-key</code>. A server on your own machine has one in the file <code>admin-key</code>{' '}
+        of its data folder. It is kept until you close this tab.
       </p>
       <KeyForm onDone={onDone} />
     </div>
   );
 }
 
-/** An error, with what to do about it. */
+/** An error, with what to do about it. @param retry must decide nothing, because a sign-in or another card's button calls it too */
 export function Problem({ error, retry }: { error?: unknown; retry?: () => void }): JSX.Element | null {
   const response = error instanceof RestowError ? error : undefined;
   const cause = response?.status === 401 ? 'key' : isOutage(error) ? 'outage' : undefined;

@@ -24,22 +24,26 @@ export function isOutage(error: unknown): boolean {
  * Loads when an input or the key changes, and after an outage. It keeps the last data through errors.
  * @param pollMs reloads while the tab is visible
  */
-export function useQuery<T>(load: () => Promise<T>, inputs: unknown[], pollMs?: number): Query<T> {
+export function useQuery<T>(
+  load: (signal: AbortSignal) => Promise<T>,
+  inputs: unknown[],
+  pollMs?: number,
+): Query<T> {
   const [state, setState] = useState<Omit<Query<T>, 'retry'>>({ isLoading: true });
   const [attempt, setAttempt] = useState(0);
   const keyVersion = useKeyVersion();
   useEffect(() => {
-    let isActive = true;
+    const stopper = new AbortController();
     let timer: ReturnType<typeof setTimeout>;
     const schedule = (delay: number | undefined): void => {
       if (delay) timer = setTimeout(() => (document.hidden ? schedule(delay) : run()), delay);
     };
     const run = async (): Promise<void> => {
-      const result = await load().then(
+      const result = await load(stopper.signal).then(
         (data) => ({ data, error: undefined }),
         (error: unknown) => ({ error }),
       );
-      if (!isActive) return;
+      if (stopper.signal.aborted) return;
       setState((last) => ({ ...last, ...result, isLoading: false }));
       if (!(result.error instanceof RestowError && [401, 403, 404].includes(result.error.status)))
         schedule(isOutage(result.error) ? RECONNECT_MS : pollMs);
@@ -47,7 +51,7 @@ export function useQuery<T>(load: () => Promise<T>, inputs: unknown[], pollMs?: 
     setState(({ data }) => ({ data, isLoading: true }));
     run();
     return () => {
-      isActive = false;
+      stopper.abort();
       clearTimeout(timer);
     };
   }, [...inputs, attempt, keyVersion, pollMs]);

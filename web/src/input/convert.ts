@@ -10,6 +10,7 @@ import type { PriceBook } from '../../../src/prices/format.ts';
 import { headOf, mount } from './files.ts';
 import { mergedPrices } from './merged-prices.ts';
 import { isNetworkFile, withNetworkFiles } from './network.ts';
+import { OFFERS } from './offers.ts';
 
 export interface Input {
   title: string;
@@ -43,7 +44,11 @@ async function priceListsIn(files: readonly File[]): Promise<File[]> {
 
 async function isPriceFile(file: File): Promise<boolean> {
   const head = await headOf(file);
-  return !CLUSTER_CONTENT.test(head) && /pricePerHour|nodePrices/.test(head) && !head.includes('allocatable');
+  return (
+    !CLUSTER_CONTENT.test(head) &&
+    /pricePerHour|nodePrices|^.*\b(price|cost)/i.test(head) &&
+    !head.includes('allocatable')
+  );
 }
 
 export async function convert({ files, network = [], ...input }: Conversion): Promise<Cluster> {
@@ -78,9 +83,18 @@ async function readCluster({ title, files, unpin, ...input }: Conversion): Promi
   const catalog = catalogFile && read(catalogFile);
   const sideFiles = lists.map(({ name }) => name);
   if ('document' in content) {
-    const request = readSavedRequest(content.document, true, { prices, catalog });
+    // The form shows the permissions, so they stay settings instead of becoming pools and changed workloads.
+    const { permitted = [], rest = [] } = Object.groupBy(Object.entries(content.document), ([name, value]) =>
+      value === true && OFFERS.some((offer) => offer === name) ? 'permitted' : 'rest',
+    );
+    const request = readSavedRequest(Object.fromEntries(rest), true, { prices, catalog });
     if ('errors' in request) throw new ReadError(errorText(title, request));
-    return { ...request, isDump: false, sideFiles };
+    return {
+      ...request,
+      options: { ...request.options, ...Object.fromEntries(permitted) },
+      isDump: false,
+      sideFiles,
+    };
   }
   const cluster = toCluster({ cluster: content.objects, prices, catalog, notices }, { unpin });
   if ('errors' in cluster) throw new ReadError(objectErrorText(title, cluster));

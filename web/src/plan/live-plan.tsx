@@ -47,7 +47,8 @@ export function LivePlan({
 }: Props): JSX.Element {
   const [pending, setPending] = useState<PendingReport>();
   const whole = useQuery(
-    async () => (await api().waitForReport(job, { maxOutageMs: 0, onProgress: setPending })) as Report,
+    async (signal) =>
+      (await api().waitForReport(job, { signal, maxOutageMs: 0, onProgress: setPending })) as Report,
     [job],
   );
   const soFar =
@@ -111,7 +112,7 @@ export function LivePlan({
       report={report}
       explain={explain}
       actions={actions}
-      scores={<Scores job={job} />}
+      scores={(matches) => <Scores job={job} matches={matches} />}
       summary={{ ...summary, isLoading: whole.isLoading }}
       steps={{
         onPlan: onStep,

@@ -41,7 +41,7 @@ export function PlanView({
 }: PanelExtras & {
   steps?: StepsProps;
   summary?: SummaryProps;
-  scores?: ComponentChildren;
+  scores?: (matches: (text: string) => boolean) => ComponentChildren;
   report: Report;
   children?: ComponentChildren;
 }): JSX.Element {
@@ -161,7 +161,7 @@ export function PlanView({
           title={isSlot ? `Moves in slot ${step}` : 'Moves'}
           hint={
             query
-              ? `Only moves whose workload or node matches “${filter}”.`
+              ? `Only moves whose workload, pod or node matches “${filter}”.`
               : 'The moves of a slot run together. The next slot starts when all are done.'
           }
         >
@@ -169,7 +169,8 @@ export function PlanView({
             isStacked
             label="List of moves"
             rows={moves.filter(
-              ({ workload, from, to }) => matches(workload) || named.has(from) || named.has(to),
+              ({ workload, replica, from, to }) =>
+                matches(workload) || matches(replica) || named.has(from) || named.has(to),
             )}
             columns={{
               Slot: ({ slot }) => slot,
@@ -182,7 +183,7 @@ export function PlanView({
               ...(report.moves && { Reason: ({ reason }: ListedMove) => reason }),
             }}
           />
-          {scores}
+          {scores?.(matches)}
         </Card>
       )}
       <div class="columns">

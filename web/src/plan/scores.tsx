@@ -7,18 +7,24 @@ import { Table } from '../ui/parts.tsx';
 
 const NODES_SHOWN = 5;
 
+interface Props {
+  job: string;
+  /** Whether a name passes the page's filter. */
+  matches: (text: string) => boolean;
+}
+
 /** The best nodes for each pod that moves. A large plan's scores take seconds, so they load on request. */
-export function Scores({ job }: { job: string }): JSX.Element {
+export function Scores(props: Props): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>Placement scores</summary>
-      {isOpen && <ScoreTable key={job} job={job} />}
+      {isOpen && <ScoreTable key={props.job} {...props} />}
     </details>
   );
 }
 
-function ScoreTable({ job }: { job: string }): JSX.Element {
+function ScoreTable({ job, matches }: Props): JSX.Element {
   const scores = useQuery(async () => (await api().getJobScores({ path: { id: job } })).data, []);
   if (!scores.data) return <Status of={[scores]} />;
   const { replicas, shortlists = [] } = scores.data;
@@ -29,7 +35,9 @@ function ScoreTable({ job }: { job: string }): JSX.Element {
       </p>
       <Table
         label="Scores by pod"
-        rows={[...replicas, ...shortlists]}
+        rows={[...replicas, ...shortlists].filter(({ workload, replica, nodes }) =>
+          [workload, replica, nodes[0]?.node ?? ''].some(matches),
+        )}
         columns={{
           Workload: ({ workload }) => workload,
           Pod: ({ replica }) => replica,

@@ -70,7 +70,7 @@ export function Summary({
         {isOutdated && 'When it was planned: '}
         {headline.replace(/ (?=%|→)/g, '\u00a0')}
       </h2>
-      <Figures report={report} />
+      <Figures report={report} isOutdated={isOutdated} />
       <div class="risks">
         <h3>Risks</h3>
         {risks.length > 0 ? (
@@ -144,7 +144,7 @@ export function Summary({
   );
 }
 
-function Figures({ report }: { report: Report }): JSX.Element {
+function Figures({ report, isOutdated }: Pick<SummaryProps, 'isOutdated'> & { report: Report }): JSX.Element {
   const { plan, cluster, monthlySaving, monthlyBill, savedPercent, currency, isEstimated } = report;
   const { objective, downtime } = plan;
   const removed = report.nodesToRemove.length;
@@ -158,9 +158,11 @@ function Figures({ report }: { report: Report }): JSX.Element {
   ];
   const atStake = gapInMoney(plan);
   const costsMore = monthlySaving.startsWith('-');
-  const label = costsMore ? 'Extra cost per month' : 'Saving per month';
+  const label = `${costsMore ? 'Extra cost' : 'Saving'} per month${isOutdated ? ', when planned' : ''}`;
   return (
-    <dl class={Number(monthlySaving) > 0 && !plan.violations?.length ? 'stats saving' : 'stats'}>
+    <dl
+      class={Number(monthlySaving) > 0 && !plan.violations?.length && !isOutdated ? 'stats saving' : 'stats'}
+    >
       <Stat
         label={isEstimated ? `Estimated ${label.toLowerCase()}` : label}
         value={amount(monthlySaving.replace('-', ''), isEstimated)}

@@ -62,6 +62,7 @@ export function Compare({
           Options: (run) => changedSettings(run, runs[0]),
           'Saving per month': ({ report }) =>
             `${amount(report.monthlySaving, report.isEstimated)} ${report.currency}${report.isEstimated ? ', estimated' : ''}`,
+          'Bill per month': ({ report }) => amount(report.monthlyBill.after, report.isEstimated),
           Gap: ({ report }) => gapOf(report.plan),
           ...(runs.some(({ report }) => meanRoundTrip(report) !== undefined) && {
             'Mean round trip': ({ report }: Run) => meanRoundTrip(report) ?? 'unknown',

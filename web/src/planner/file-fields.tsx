@@ -50,8 +50,11 @@ export function FileFields({
     onChange({ ...input, files: others(files), prices: others(prices), network: others(network) });
   };
   const addPrices = (chosen: File[]): void => {
-    const earlier = prices.filter(({ name }) => !chosen.some((file) => file.name === name));
-    onChange({ ...input, prices: [...earlier, ...chosen] });
+    const isOther = ({ name }: File): boolean => !chosen.some((file) => file.name === name);
+    // A file that no plan has used was refused, or is a slip.
+    const earlier = prices.filter((file) => isOther(file) && run.input.prices?.includes(file));
+    const stays = (file: File): boolean => isOther(file) || !used.includes(file);
+    onChange({ ...input, files: files.filter(stays), prices: [...earlier, ...chosen] });
   };
   return (
     <>

@@ -1,32 +1,35 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import { DEFAULT_WORK_LIMIT, MAX_WORK_LIMIT } from '../../../src/model/options.ts';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { goalOf, serves } from '../../../src/model/options/goals.ts';
+import { DEFAULT_WORK_LIMIT } from '../../../src/model/options.ts';
 import { UNPIN_VALUES } from '../../../src/model/snapshot/assumptions.ts';
 import { permitsRestarts } from '../../../src/model/snapshot/restarts.ts';
 import { isRecord } from '../../../src/model/values/records.ts';
+import { OFFERS } from '../input/offers.ts';
 import { FileFields } from './file-fields.tsx';
 import { GoalFields } from './goal-fields.tsx';
-import { LABELS, OFFERS, type Settings, settingText } from './settings.ts';
+import { EFFORTS, LABELS, type Settings, settingText } from './settings.ts';
 import { type Attempt, attemptAfter, type Run } from './use-planner.ts';
-
-const EFFORTS = new Map([
-  [2_000_000, 'Quick'],
-  [DEFAULT_WORK_LIMIT, 'Normal'],
-  [MAX_WORK_LIMIT, 'Thorough'],
-]);
 
 function Check({
   label,
   checked,
+  disabled = false,
   onChange,
 }: {
   label: string;
   checked: boolean;
+  disabled?: boolean;
   onChange: (checked: boolean) => void;
 }): JSX.Element {
   return (
     <label class="check">
-      <input type="checkbox" checked={checked} onChange={(event) => onChange(event.currentTarget.checked)} />
+      <input
+        type="checkbox"
+        checked={checked}
+        disabled={disabled}
+        onChange={(event) => onChange(event.currentTarget.checked)}
+      />
       {label}
     </label>
   );
@@ -60,15 +63,28 @@ function Limit({
 export function OptionsForm({
   run,
   isBusy,
+  onEdit,
   onSubmit,
 }: {
   run: Run;
   isBusy: boolean;
+  onEdit: (settings: Settings) => void;
   onSubmit: (attempt: Attempt) => void;
 }): JSX.Element {
   const [settings, setSettings] = useState(run.settings);
   const [input, setInput] = useState(run.input);
   const [draft, setDraft] = useState<{ text: string; error?: string }>();
+  useLayoutEffect(() => onEdit(settings), [settings]);
+  // A setting that nobody has stated shows what the server has made of it.
+  const resolved = Object.fromEntries(
+    Object.entries(run.report.plan.options).filter(
+      ([name]) => run.settings[name as keyof Settings] === undefined,
+    ),
+  ) as Settings;
+  const shown: Settings = {
+    ...resolved,
+    ...Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)),
+  };
   const replace = (all: Settings): void => {
     setSettings(all);
     setDraft(undefined);
@@ -101,97 +117,101 @@ export function OptionsForm({
   };
   return (
     <form class="card stack" aria-label="Options" onSubmit={submit}>
-      <div class="fields">
-        <GoalFields settings={settings} onChange={replace} />
-        <Limit
-          label={LABELS.maxMoves}
-          value={settings.maxMoves}
-          onChange={(maxMoves) => change({ maxMoves })}
-        />
-        <Limit
-          label="Nodes per slot"
-          value={settings.budgets?.nodesPerSlot}
-          onChange={(nodesPerSlot) => change({ budgets: { ...settings.budgets, nodesPerSlot } })}
-        />
-        <label class="field">
-          {LABELS.workLimit}
-          <select
-            value={workLimit}
-            onChange={(event) => change({ workLimit: Number(event.currentTarget.value) })}
-          >
-            {[...new Set([...EFFORTS.keys(), workLimit])].map((limit) => (
-              <option key={limit} value={limit}>
-                {EFFORTS.get(limit) ?? 'Custom'}
-              </option>
-            ))}
-          </select>
-        </label>
-      </div>
-      <div class="row">
-        <Check
-          label={LABELS.keepSpread}
-          checked={settings.keepSpread ?? true}
-          onChange={(keepSpread) => change({ keepSpread })}
-        />
-        <Check
-          label={LABELS.keepLatency}
-          checked={settings.keepLatency ?? false}
-          onChange={(keepLatency) => change({ keepLatency })}
-        />
-        <Check
-          label="Restart replicated workloads"
-          checked={permitsRestarts(restarts, 'replicated')}
-          onChange={(isOn) => change({ restarts: isOn ? 'replicated' : undefined })}
-        />
-        <Check
-          label="Also those with scratch data or an operator"
-          checked={restarts === 'evictable'}
-          onChange={(isOn) => change({ restarts: isOn ? 'evictable' : 'replicated' })}
-        />
-        <Check
-          label={LABELS.allowRecreate}
-          checked={settings.allowRecreate ?? false}
-          onChange={(allowRecreate) => change({ allowRecreate })}
-        />
-        {run.cluster.snapshot.alternatives &&
-          OFFERS.map((name) => (
-            <Check
-              key={name}
-              label={LABELS[name]}
-              checked={settings[name] ?? false}
-              onChange={(isOn) => change({ [name]: isOn })}
-            />
-          ))}
-      </div>
-      {pins.length > 0 && (
-        <div class="row">
-          {pins.map((pin) => (
-            <Check
-              key={pin}
-              label={`${LABELS.unpin} ${pin}`}
-              checked={unpin.includes(pin)}
-              onChange={(isOn) =>
-                change({ unpin: isOn ? [...unpin, pin] : unpin.filter((each) => each !== pin) })
-              }
-            />
-          ))}
-        </div>
-      )}
-      {others.length > 0 && (
-        <div class="row">
-          <span class="muted">Other settings</span>
-          {others.map(([name, value]) => (
-            <button
-              key={name}
-              type="button"
-              aria-label={`Remove ${settingText(name, value)}`}
-              onClick={() => change({ [name]: undefined })}
+      {/* A field would overwrite JSON that cannot be read yet. */}
+      <fieldset class="stack" disabled={!!draft?.error}>
+        <div class="fields">
+          <GoalFields settings={settings} onChange={replace} />
+          <Limit
+            label={LABELS.maxMoves}
+            value={settings.maxMoves}
+            onChange={(maxMoves) => change({ maxMoves })}
+          />
+          <Limit
+            label="Nodes per slot"
+            value={settings.budgets?.nodesPerSlot ?? resolved.budgets?.nodesPerSlot?.toString()}
+            onChange={(nodesPerSlot) => change({ budgets: { ...settings.budgets, nodesPerSlot } })}
+          />
+          <label class="field">
+            {LABELS.workLimit}
+            <select
+              value={workLimit}
+              onChange={(event) => change({ workLimit: Number(event.currentTarget.value) })}
             >
-              {settingText(name, value)} ×
-            </button>
-          ))}
+              {[...new Set([...EFFORTS.keys(), workLimit])].map((limit) => (
+                <option key={limit} value={limit}>
+                  {EFFORTS.get(limit) ?? 'Custom'}
+                </option>
+              ))}
+            </select>
+          </label>
         </div>
-      )}
+        <div class="row">
+          <Check
+            label={LABELS.keepSpread}
+            checked={shown.keepSpread ?? true}
+            onChange={(keepSpread) => change({ keepSpread })}
+          />
+          <Check
+            label={LABELS.keepLatency}
+            checked={shown.keepLatency ?? false}
+            onChange={(keepLatency) => change({ keepLatency })}
+          />
+          <Check
+            label="Restart replicated workloads"
+            checked={permitsRestarts(restarts, 'replicated')}
+            onChange={(isOn) => change({ restarts: isOn ? 'replicated' : undefined })}
+          />
+          <Check
+            label="Also those with scratch data or an operator"
+            checked={restarts === 'evictable'}
+            onChange={(isOn) => change({ restarts: isOn ? 'evictable' : 'replicated' })}
+          />
+          <Check
+            label={LABELS.allowRecreate}
+            checked={shown.allowRecreate ?? false}
+            onChange={(allowRecreate) => change({ allowRecreate })}
+          />
+          {run.cluster.snapshot.alternatives &&
+            OFFERS.map((name) => (
+              <Check
+                key={name}
+                label={LABELS[name]}
+                checked={serves(goalOf(settings), name) && (settings[name] ?? false)}
+                disabled={!serves(goalOf(settings), name)}
+                onChange={(isOn) => change({ [name]: isOn })}
+              />
+            ))}
+        </div>
+        {pins.length > 0 && (
+          <div class="row">
+            {pins.map((pin) => (
+              <Check
+                key={pin}
+                label={`${LABELS.unpin} ${pin}`}
+                checked={unpin.includes(pin)}
+                onChange={(isOn) =>
+                  change({ unpin: isOn ? [...unpin, pin] : unpin.filter((each) => each !== pin) })
+                }
+              />
+            ))}
+          </div>
+        )}
+        {others.length > 0 && (
+          <div class="row">
+            <span class="muted">Other settings</span>
+            {others.map(([name, value]) => (
+              <button
+                key={name}
+                type="button"
+                aria-label={`Remove ${settingText(name, value)}`}
+                onClick={() => change({ [name]: undefined })}
+              >
+                {settingText(name, value)} ×
+              </button>
+            ))}
+          </div>
+        )}
+      </fieldset>
       <FileFields run={run} input={input} onChange={setInput} />
       <details>
         <summary>All options as JSON</summary>

@@ -1,23 +1,28 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import { derived } from '../../../src/model/options/inherit.ts';
+import { useRef, useState } from 'preact/hooks';
+import { derived, inherited } from '../../../src/model/options/inherit.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { ReportNode } from '../../../src/planning/report/format.ts';
 import { Problem } from '../api/problem.tsx';
 import { LivePlan } from '../plan/live-plan.tsx';
 import type { SummaryProps } from '../plan/summary.tsx';
+import { useTitle } from '../ui/use-title.ts';
 import { Compare } from './compare.tsx';
 import { OptionsForm } from './options-form.tsx';
 import { Search } from './search.tsx';
 import { type Settings, withStep } from './settings.ts';
-import { Start } from './start.tsx';
+import { inputOf, Start } from './start.tsx';
+import { useDroppedFiles } from './use-dropped-files.ts';
 import { type Attempt, attemptAfter, type Run, usePlanner } from './use-planner.ts';
 
-function withNode(settings: Settings, wanted: 'keep' | 'drain', name: string): Settings {
+function withNode(given: Settings, wanted: 'keep' | 'drain', name: string): Settings {
+  // Making room sets its own reserve, which must not outlast that goal.
+  const standing = given.makeRoom ? { ...given, reserve: undefined } : given;
+  const settings = wanted === 'drain' ? inherited(standing, { drain: { nodes: [name] } }).kept : given;
   const [keep, drain] = (['keep', 'drain'] as const).map((option) => {
-    const nodes = (settings[option]?.nodes ?? []).filter((node) => node !== name);
-    if (option === wanted) nodes.push(name);
-    return nodes.length > 0 ? { nodes } : undefined;
+    const { nodes: named = [], ...selection } = settings[option] ?? {};
+    const nodes = [...named.filter((node) => node !== name), ...(option === wanted ? [name] : [])];
+    return nodes.length + Object.keys(selection).length > 0 ? { ...selection, nodes } : undefined;
   });
   return { ...settings, keep, drain };
 }
@@ -28,10 +33,22 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
   const [run, show] = useState<Run>();
   const [isEditing, setEditing] = useState(false);
   const { progress, failure, start, stop, dismiss } = usePlanner((next) => {
-    setRuns((all) => [...all, next]);
+    // Plans of different clusters cannot be compared.
+    const isSameCluster = (other: Run): boolean =>
+      other.input.files.some((file) => next.input.files.includes(file));
+    setRuns((all) => [...all.filter(isSameCluster), next]);
     show(next);
     setEditing(false);
   });
+  const edited = useRef<Settings | undefined>(undefined);
+  const reset = (): void => {
+    setRuns([]);
+    show(undefined);
+    dismiss();
+  };
+  const planFiles = (files: FileList): unknown => start({ input: inputOf([...files]) });
+  const isOver = useDroppedFiles(isVisible && !progress ? planFiles : undefined);
+  useTitle(isVisible ? run?.input.title : undefined);
   if (!isVisible) return null;
   const plan = (attempt: Attempt): void => {
     document.querySelector('main')?.focus();
@@ -44,10 +61,12 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
       <>
         {progress && <h1>Planning</h1>}
         {status}
-        {!progress && <Start onInput={(input) => plan({ input })} />}
+        {!progress && <Start isOver={isOver} onInput={(input) => plan({ input })} />}
       </>
     );
 
+  // An offer adds to what the open form shows.
+  const settings = (): Settings => (isEditing && edited.current) || run.settings;
   const actions = ({ name, outcome }: ReportNode): JSX.Element | null => {
     if (outcome !== 'kept' && outcome !== 'removed') return null;
     const wanted = outcome === 'kept' ? 'drain' : 'keep';
@@ -56,22 +75,16 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
         <button
           type="button"
           disabled={!!progress}
-          onClick={() => plan(attemptAfter(run, withNode(run.settings, wanted, name)))}
+          onClick={() => plan(attemptAfter(run, withNode(settings(), wanted, name)))}
         >
           Plan with this node {wanted === 'keep' ? 'kept' : 'drained'}
         </button>
       </div>
     );
   };
-  const planWith = (asked: Options): void => plan(attemptAfter(run, derived(run.settings, asked)));
+  const planWith = (asked: Options): void => plan(attemptAfter(run, derived(settings(), asked)));
   const makeRoom: SummaryProps['onMakeRoom'] = ({ flags }) =>
     planWith({ makeRoom: true, reserve: flags.includes('rollouts') ? { rollouts: true } : 'none' });
-  const reset = (): void => {
-    setRuns([]);
-    show(undefined);
-    dismiss();
-  };
-  const index = runs.indexOf(run);
   return (
     <>
       <div class="row spread">
@@ -91,16 +104,26 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
         </div>
       </div>
       {status}
-      {isEditing && <OptionsForm key={`options-${index}`} run={run} isBusy={!!progress} onSubmit={plan} />}
+      {isEditing && (
+        <OptionsForm
+          key={`options-${run.job}`}
+          run={run}
+          isBusy={!!progress}
+          onEdit={(shown) => {
+            edited.current = shown;
+          }}
+          onSubmit={plan}
+        />
+      )}
       {runs.length > 1 && <Compare runs={runs} shown={run} onShow={show} />}
       <LivePlan
-        key={index}
+        key={run.job}
         report={run.report}
         title={run.input.title}
         job={run.job}
         request={async () => run.request}
         onStep={
-          progress ? undefined : ({ options }) => plan(attemptAfter(run, withStep(run.settings, options)))
+          progress ? undefined : ({ options }) => plan(attemptAfter(run, withStep(settings(), options)))
         }
         actions={actions}
         summary={progress ? {} : { onMakeRoom: makeRoom, onRemedy: planWith }}

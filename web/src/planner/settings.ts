@@ -1,7 +1,7 @@
 /** A plan has one settings object. The form's fields, its JSON and the comparison's labels are views of it. */
 
 import { derived } from '../../../src/model/options/inherit.ts';
-import type { Options } from '../../../src/model/options.ts';
+import { DEFAULT_WORK_LIMIT, MAX_WORK_LIMIT, type Options } from '../../../src/model/options.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
 import { UNPIN_VALUES, type UnpinValue } from '../../../src/model/snapshot/assumptions.ts';
 import { oneLine } from '../../../src/network/drawing.ts';
@@ -10,10 +10,8 @@ import { PlanningSettings } from '../../../src/planning/settings/definition.ts';
 import { settingsReader } from '../../../src/planning/settings/read.ts';
 import { withPermissions } from '../../../src/planning/solve-request.ts';
 import type { Cluster } from '../input/convert.ts';
+import type { OFFERS } from '../input/offers.ts';
 import { InvalidSettings } from './invalid-settings.ts';
-
-/** The alternatives of a snapshot that a plan may use. */
-export const OFFERS = ['catalog', 'rightSize', 'spot', 'arm', 'crossRegions', 'localRouting'] as const;
 
 /** The `options` of `POST /v1/reports`. */
 export type Settings = Options & Pick<StepOptions, (typeof OFFERS)[number]> & { unpin?: UnpinValue[] };
@@ -41,6 +39,12 @@ export const LABELS = {
 
 export const OBJECTIVES = { weighted: 'Balance cost and moves', lexicographic: 'Lowest cost' } as const;
 
+export const EFFORTS = new Map([
+  [2_000_000, 'Quick'],
+  [DEFAULT_WORK_LIMIT, 'Normal'],
+  [MAX_WORK_LIMIT, 'Thorough'],
+]);
+
 function valueText(value: unknown): string {
   if (typeof value === 'boolean') return value ? 'on' : 'off';
   const text = JSON.stringify(value)?.replace(/"(nodes|kind)":|["{}[\]]/g, '') || 'default';
@@ -49,7 +53,8 @@ function valueText(value: unknown): string {
 
 /** Such as `Maximum moves: 1`. A setting without a field goes by its name in the JSON. */
 export function settingText(name: string, value: unknown): string {
-  return `${LABELS[name as keyof typeof LABELS] ?? name}: ${valueText(value)}`;
+  const effort = name === 'workLimit' && EFFORTS.get(Number(value));
+  return `${LABELS[name as keyof typeof LABELS] ?? name}: ${effort || valueText(value)}`;
 }
 
 /** The settings that plan a step of the report. A step lifts pins in addition to those that are lifted. */

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import boutique from '../../../examples/boutique/snapshot.json?url';
 import cluster from '../../../examples/cluster/objects.json?url';
 import gpu from '../../../examples/gpu/dump.json?url';
@@ -44,7 +44,7 @@ async function loadExample({ title, url, name = 'example.json' }: (typeof EXAMPL
   };
 }
 
-function inputOf(files: File[]): Input {
+export function inputOf(files: File[]): Input {
   const [folder] = files[0].webkitRelativePath.split('/');
   if (!folder)
     return { title: files[0].name + (files.length > 1 ? ` and ${files.length - 1} more` : ''), files };
@@ -57,8 +57,13 @@ function inputOf(files: File[]): Input {
   };
 }
 
-export function Start({ onInput }: { onInput: (input: Input) => void }): JSX.Element {
-  const [isOver, setOver] = useState(false);
+export function Start({
+  onInput,
+  isOver,
+}: {
+  onInput: (input: Input) => void;
+  isOver: boolean;
+}): JSX.Element {
   const [error, setError] = useState<unknown>();
   const take = (files?: FileList | null): void => {
     if (files?.length) onInput(inputOf([...files]));
@@ -67,21 +72,6 @@ export function Start({ onInput }: { onInput: (input: Input) => void }): JSX.Ele
     take(currentTarget.files);
     currentTarget.value = '';
   };
-  // On the window, so that a drop which misses the box still counts.
-  useLayoutEffect(() => {
-    const listeners = new AbortController();
-    for (const type of ['dragover', 'dragleave', 'drop'] as const)
-      addEventListener(
-        type,
-        (event) => {
-          event.preventDefault();
-          setOver(type === 'dragover');
-          if (type === 'drop') take(event.dataTransfer?.files);
-        },
-        { signal: listeners.signal },
-      );
-    return () => listeners.abort();
-  }, []);
   return (
     <div class="start stack">
       <h1>See what your cluster could save</h1>

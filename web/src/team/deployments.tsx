@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import {
   type Deployment,
   type DeploymentPlan,
@@ -17,23 +17,11 @@ import { StateBadge } from './state.tsx';
 
 const POLL_MS = 30_000;
 
-/** The newest plan, after any other that is being applied. */
-async function plansToShow(name: string): Promise<DeploymentPlan[]> {
-  const pages = await Promise.all(
-    ([{ state: 'claimed' }, {}] as const).map((filter) =>
-      quickApi().listDeploymentPlans({ path: { name }, query: { ...filter, limit: '1' } }),
-    ),
-  );
-  return [...new Map(pages.flatMap(({ data }) => data.items).map((plan) => [plan.id, plan])).values()];
-}
-
-function LatestPlan({ name }: { name: string }): JSX.Element {
-  const { data, error } = useQuery(() => plansToShow(name), [name], POLL_MS);
-  if (error || !data) return <span class="muted">{error ? 'Unavailable' : '…'}</span>;
-  if (data.length === 0) return <span class="muted">None</span>;
+function LatestPlans({ name, plans }: { name: string; plans: readonly DeploymentPlan[] }): JSX.Element {
+  if (plans.length === 0) return <span class="muted">None</span>;
   return (
     <span class="row">
-      {data.map((plan) => (
+      {plans.map((plan) => (
         <a key={plan.id} href={`#/deployments/${name}/plans/${plan.id}`}>
           <StateBadge plan={plan} />
         </a>
@@ -93,9 +81,11 @@ function byAmount<Cell>(
 
 export function Deployments(): JSX.Element {
   const [totals, setTotals] = useState<DeploymentTotal[]>([]);
+  const latest = useRef(new Map<string, DeploymentPlan[]>());
   const page = async (query: { cursor?: string }) => {
     const answer = await quickApi().listDeployments({ query });
     setTotals(answer.data.totals ?? []);
+    for (const { deployment, plans } of answer.data.latestPlans ?? []) latest.current.set(deployment, plans);
     return answer;
   };
   const list = useQuery(() => Array.fromAsync(paginate(page)), [], POLL_MS);
@@ -147,7 +137,7 @@ export function Deployments(): JSX.Element {
             }}
             columns={{
               Name: ({ name }) => <a href={`#/deployments/${name}`}>{name}</a>,
-              'Latest plan': ({ name }) => <LatestPlan key={name} name={name} />,
+              'Latest plan': ({ name }) => <LatestPlans name={name} plans={latest.current.get(name) ?? []} />,
               ...byAmount((amount, overview) =>
                 amount === undefined ? '–' : `${marked(amount, overview?.isEstimated)} ${overview?.currency}`,
               ),

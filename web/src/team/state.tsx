@@ -15,10 +15,11 @@ const STATES: Record<PlanState, [label: string, tone: string]> = {
 
 export const WAITING: readonly PlanState[] = ['proposed', 'lapsed'];
 
-type Solved = Pick<DeploymentPlan, 'state' | 'best' | 'claim' | 'changedAt'>;
+type Solved = Pick<DeploymentPlan, 'state' | 'best' | 'claim' | 'changedAt' | 'isObsolete'>;
 
-/** A proposed plan that moves no pod and saves nothing needs no decision. */
-export function isEmpty({ state, best }: Solved): boolean {
+/** A proposed plan needs no decision if it moves no pod and saves nothing, or if others have done its work. */
+export function isEmpty({ state, best, isObsolete }: Solved): boolean {
+  if (isObsolete) return true;
   return state === 'proposed' && best?.objective.moves === 0 && Number(withBill(best).bill.whole.saved) === 0;
 }
 
@@ -29,6 +30,7 @@ export function isInterrupted({ state, claim, changedAt }: Solved): boolean {
 
 function badgeOf(plan: Solved): [label: string, tone: string] {
   if (isInterrupted(plan)) return ['Interrupted', 'bad'];
+  if (plan.isObsolete) return ['Done by others', ''];
   if (!isEmpty(plan)) return STATES[plan.state];
   const isUnmet = plan.best?.objective.levels.some(
     ({ name, value }) => name === 'unmet' && Number(value) > 0,
