@@ -52,7 +52,7 @@ export const settings: Cases = {
 
     await button(page, 'Start over').click();
     const converted = JSON.parse(await restow('snapshot', 'examples/bill/dump.json', '-o', 'json'));
-    await upload(page, 'saved.json', { snapshot: converted, catalog: true });
+    await upload(page, 'saved.json', { ...converted, catalog: true });
     await button(page, 'Change options').click();
     const catalog = page.getByLabel('Cheaper instance types', { exact: true });
     assert.ok(await catalog.isChecked());
