@@ -13,6 +13,8 @@ export async function opensLargeLedger(checkout: string): Promise<void> {
   const [{ kube }, order] = [new MemoryKube(), orderOf(4500)];
   const today = new Ledger(kube);
   const released: Ledger = new (await import(join(checkout, 'client/agent/ledger.ts'))).Ledger(kube);
+  // The release would not recognize this store's error for a missing ConfigMap.
+  await today.coolDown([], HOUR_MS);
   await released.begin(order, 8700);
   await released.coolDown(workloadKeys(22_000), HOUR_MS);
   await today.settle('run', 'applied');

@@ -1,5 +1,4 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Kube } from '../../../../client/cluster/kube.ts';
 import { Mirror } from '../../../../client/cluster/mirror.ts';
 import type { BatchContext } from '../../../../client/execute/context/context.ts';
 import { nextSteps } from '../../../../client/execute/decide/next-steps.ts';
@@ -10,6 +9,7 @@ import { Journal } from '../../../../client/execute/journal/journal.ts';
 import { pendingPodsReason } from '../../../../client/execute/nodes/retention.ts';
 import { awaitTermination } from '../../../../client/execute/wait/termination.ts';
 import { node, OWNED_COPY, pod } from '../../kubernetes/objects.ts';
+import { MemoryKube } from '../memory-kube.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -93,14 +93,7 @@ test('pending pods keep only as many emptied nodes as they need', () => {
 });
 
 test('the journal holds no Prometheus password', async () => {
-  let stored: unknown;
-  const kube = {
-    now: 0,
-    create: async (_: string, body: object) => {
-      stored = body;
-    },
-    get: async () => stored,
-  } as unknown as Kube;
+  const { kube } = new MemoryKube();
   const runPolicy = { healthQuery: { prometheus: 'https://ann:secret@prometheus.example', query: 'up' } };
   await Journal.begin(
     kube,
