@@ -1,4 +1,4 @@
-import { BORDER, ENTRY, isLocalMark } from '../../src/model/scheduling/borders.ts';
+import { BORDER, ENTRY, isLocalMark, localMark } from '../../src/model/scheduling/borders.ts';
 import type {
   Affinity,
   NodeSelectorRequirement,
@@ -20,7 +20,9 @@ import { fields, list, same } from './fields.ts';
 const HOSTNAME = 'kubernetes.io/hostname';
 
 export function labelOf(rename: Rename, key: string | undefined, value: string): string {
-  if (value === BORDER || value === ENTRY || isLocalMark(value)) return value;
+  if (value === BORDER || value === ENTRY) return value;
+  // The mark's hash would let a server test guesses of the owner's name.
+  if (isLocalMark(value)) return localMark('');
   return rename(key === HOSTNAME ? 'node' : 'label', value);
 }
 

@@ -78,4 +78,4 @@ function requested({ verb, objectRef, requestURI }: Event): string {
 }
 
 /** Rights for add-ons, which are used only in clusters that have them, and for the Events of a slow start. */
-export const ADD_ON_RIGHT = /(rollouts|nodeclaims|podtemplates|targetgroupbindings|list events)$/;
+export const ADD_ON_RIGHT = /(rollouts|nodeclaims|podtemplates|targetgroupbindings|advertisements|cilium\w+|list events)$/;
