@@ -1,10 +1,10 @@
 /**
  * `npm run bench -- responsive [sqlite|postgres] [SECONDS] [NODES] [SEED]`: the latency of small requests to `restow
  * serve`, first alone, and then beside uploads, alerts, reviews and scores of a large cluster. `RESTOW_BIN` names the
- * command of another checkout.
+ * command of another checkout. With 0 nodes, only the first part runs. Needs Linux.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -28,6 +28,7 @@ const key = execFileSync(process.execPath, [BIN, 'first-key', ...flags], { stdio
 const env = { KEYS: 'on', REQUESTS_PER_MINUTE: '1e9' };
 // A server on loopback writes its own key below the working folder.
 process.chdir(state);
+process.once('exit', () => rmSync(state, { recursive: true, force: true, maxRetries: 3 }));
 const server = await startServeProcess({ port: await freePort(), state, flags, env });
 
 /** Leaves the answer unparsed, so that this process has no stalls of its own. */
@@ -53,24 +54,37 @@ const SMALL = [
   () => send('GET', '/readyz'),
 ];
 
+/** The server's user and system time, which Linux counts in hundredths of a second. */
+function cpuMs(): number {
+  const fields = readFileSync(`/proc/${server.pid()}/stat`, 'utf8').split(') ')[1].split(' ');
+  return 10 * (Number(fields[11]) + Number(fields[12]));
+}
+
+/** A request that fails counts as infinitely slow. */
 async function measure(title: string, duration: number): Promise<void> {
-  const start = performance.now();
+  const [start, cpuBefore] = [performance.now(), cpuMs()];
   const answers: Promise<number>[] = [];
   for (let i = 0; i * INTERVAL_MS < duration * 1000; i++) {
     await sleep(Math.max(0, start + i * INTERVAL_MS - performance.now()));
     const sent = performance.now();
-    answers.push(SMALL[i % SMALL.length]().then(() => performance.now() - sent));
+    answers.push(
+      SMALL[i % SMALL.length]().then(
+        () => performance.now() - sent,
+        () => Infinity,
+      ),
+    );
   }
   const sorted = (await Promise.all(answers)).sort((a, b) => a - b);
   const at = (share: number): string => sorted[Math.ceil(share * sorted.length) - 1].toFixed(1);
   console.log(
-    `${title}: ${sorted.length} requests, median ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`,
+    `${title}: ${sorted.length} requests, median ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms, server CPU ${cpuMs() - cpuBefore} ms`,
   );
 }
 
 await send('PUT', '/v1/deployments/small/snapshot', smallPlan);
 for (let i = 0; i < WARM_UP_REQUESTS; i++) await SMALL[i % SMALL.length]();
 await measure(`${database}, alone`, seconds / 3);
+if (nodes === 0) process.exit();
 
 const snapshot = withTeams(grownFleet(nodes, seed), seed);
 const uploads = ['a', 'b', 'c'].map((round) => {
@@ -94,7 +108,7 @@ async function alert(): Promise<void> {
 }
 
 let isMeasuring = true;
-const done = { upload: 0, alert: 0, review: 0, scores: 0 };
+const done = { upload: 0, alert: 0, review: 0, scores: 0, failed: 0 };
 const work = {
   upload: () => send('PUT', `${LARGE}/snapshot`, uploads[(done.upload + 1) % uploads.length]),
   alert,
@@ -105,8 +119,10 @@ const work = {
 async function repeat(...names: (keyof typeof work)[]): Promise<void> {
   for (let i = 0; isMeasuring; i++) {
     const name = names[i % names.length];
-    await work[name]();
-    done[name]++;
+    await work[name]().then(
+      () => done[name]++,
+      () => done.failed++,
+    );
   }
 }
 const callers = Promise.all([repeat('upload', 'review', 'review', 'alert'), repeat('scores')]);
@@ -115,4 +131,3 @@ isMeasuring = false;
 await callers;
 console.log(`Large requests: ${JSON.stringify(done)}`);
 await server.stop();
-rmSync(state, { recursive: true });

@@ -1,12 +1,9 @@
 /** The part of D1's API that the store uses, on PostgreSQL. */
+
 import type pg from 'pg';
 import { isRead, READY_QUERY, SIZE_QUERY } from '../../src/store/dialect.ts';
 import { BEGIN_WRITE, createPool, transaction } from './connection.ts';
-
-interface Query {
-  sql: string;
-  values: readonly unknown[];
-}
+import type { Query } from './relayed-writes.ts';
 
 /** Fails on a read-only connection, and locks no row. */
 const WRITABLE_QUERY = 'SELECT 1 FROM plans WHERE false FOR KEY SHARE';
