@@ -80,7 +80,10 @@ function totalOf(report: Steps): string {
   return `the saving to ${roughly(total)} ${report.currency} a month`;
 }
 
-function aloneHeading({ currency }: Steps): string {
+function aloneHeading({ currency, steps }: Steps): string {
+  // Local routing lifts no safeguard. It is the first step that stands alone.
+  if (steps.some(({ id }) => id === 'local-routing'))
+    return `Each of these alone adds to the plan's saving, in ${currency} a month:`;
   return `Safeguards withhold this much from the plan, in ${currency} a month:`;
 }
 

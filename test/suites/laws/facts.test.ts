@@ -85,7 +85,7 @@ test('a dump, its snapshot, its stored and anonymous forms, and its snapshot wit
     const { objects, settings } = drawFactCluster(draw);
     const dump = { objects, ...settings };
     const options = { ...WORK, ...(draw.chance(0.4) && { drain: { nodes: ['n0', 'n1'] } }) };
-    const added = draw.chance(0.3) ? draw.pick(OF_REQUESTS) : undefined;
+    const added = seed % 2 === 1 ? OF_REQUESTS[(seed >> 1) % OF_REQUESTS.length] : undefined;
     const snapshot = withFacts(await snapshotOf(dump), added ?? {});
     const { warnings: _, ...bare } = snapshot;
     const reportOn = (input: object) => ask<Report>('/reports', { ...input, options });

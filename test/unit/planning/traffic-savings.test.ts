@@ -202,6 +202,13 @@ describe('local routing', () => {
     ]);
   });
 
+  test('is not shown as a safeguard', async () => {
+    const { text } = await restow('plan', dump, ...CALLS, '--steps', 'local-routing');
+    expect(text).toContain(
+      "alone adds to the plan's saving, in USD a month: +1,402 Keep traffic within zones",
+    );
+  });
+
   test('gives the plan of the patched cluster', async () => {
     const { plan: found, headline, next } = await report(dump, ...CALLS, '--local-routing');
     expect(found.bill).toEqual((await plan(cluster(SAME_ZONE), ...CALLS)).bill);
