@@ -3,8 +3,8 @@
 import type { PlanRequest } from '../../src/model/read-request.ts';
 import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
+import { someOf } from '../../src/model/values/prose.ts';
 import { countOfShare } from '../../src/model/values/share.ts';
-import { someOf } from '../../src/planning/report/wording.ts';
 import { podKey } from '../../src/rules/pod-key.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { ClusterState } from '../cluster/state.ts';

@@ -7,6 +7,7 @@ import { derived } from '../../src/model/options/inherit.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-request.ts';
 import { occupiedNodes } from '../../src/model/snapshot/placement.ts';
+import { someOf } from '../../src/model/values/prose.ts';
 import {
   type Damping,
   type Decision,
@@ -14,7 +15,6 @@ import {
   type History,
   withoutRecentMoves,
 } from '../../src/planning/damping.ts';
-import { someOf } from '../../src/planning/report/wording.ts';
 import type { Solve, Solved } from '../../src/planning/solve-request.ts';
 import { missedIn } from '../../src/rules/held-limits.ts';
 import { movesOf } from '../../src/rules/slot-check.ts';

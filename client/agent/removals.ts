@@ -2,7 +2,8 @@
 import type { Node } from 'kubernetes-types/core/v1';
 import { formatMoney } from '../../src/model/decimal.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { someOf, sumOfPrices } from '../../src/planning/report/wording.ts';
+import { someOf } from '../../src/model/values/prose.ts';
+import { sumOfPrices } from '../../src/planning/report/wording.ts';
 import type { Approval } from '../execute/journal/approval.ts';
 import { awaitsRemoval, isOverdue, isTerminating } from '../execute/objects/emptied-label.ts';
 import { nodeNamed } from '../execute/objects/nodes.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Pod } from 'kubernetes-types/core/v1';
-import { someOf } from '../../src/planning/report/wording.ts';
+import { someOf } from '../../src/model/values/prose.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { listAll } from '../cluster/resources.ts';
 import { occupies } from '../execute/nodes/retention.ts';

@@ -1,8 +1,9 @@
 import { ErrorList } from '../../src/model/values/error-list.ts';
 import { readAnswer } from '../../src/network/prometheus.ts';
 import type { CostSample } from '../../src/prices/sources.ts';
+import { withoutCredentials } from '../terminal/credentials.ts';
 import { Failure } from '../terminal/failure.ts';
-import { query, textAt, withoutCredentials } from './prometheus.ts';
+import { query, textAt } from './prometheus.ts';
 
 /** Gauge of OpenCost and Kubecost: what a node costs per hour. @see https://opencost.io/docs/integrations/metrics */
 const GAUGE = 'node_total_hourly_cost';

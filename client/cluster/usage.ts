@@ -12,6 +12,7 @@ import {
   historyQueries,
   podUsageOf,
 } from '../../src/planning/usage/prometheus.ts';
+import { withoutCredentials } from '../terminal/credentials.ts';
 import { Failure } from '../terminal/failure.ts';
 import { type FlagValues, oneOf, UsageError, valueFlag } from '../terminal/flags.ts';
 import { listOptional } from './add-ons.ts';
@@ -19,7 +20,7 @@ import { ApiError } from './api-error.ts';
 import { type Collected, collect } from './collect.ts';
 import type { Kube } from './kube.ts';
 import { ownSelector } from './own-selector.ts';
-import { ErrorStatus, query, withoutCredentials } from './prometheus.ts';
+import { ErrorStatus, query } from './prometheus.ts';
 
 export interface UsageSettings {
   readonly source?: (typeof USAGE_SOURCES)[number] | undefined;

@@ -12,23 +12,8 @@ function pathOf({ apiVersion, kind, metadata: { name, namespace } }: Manifest): 
   return `${api}${scope}/${PLURALS[kind] ?? `${kind.toLowerCase()}s`}/${name}`;
 }
 
-/** The API version of MutatingAdmissionPolicy: v1 since 1.36, v1beta1 where 1.34 or 1.35 enable it. */
-export async function policyVersion(kube: Kube): Promise<string | undefined> {
-  for (const version of ['v1', 'v1beta1']) {
-    const known = await kube
-      .get<{ resources?: { name: string }[] }>(`/apis/admissionregistration.k8s.io/${version}`)
-      .catch(throwUnless(404));
-    if (known?.resources?.some(({ name }) => name === 'mutatingadmissionpolicies')) return version;
-  }
-  return undefined;
-}
-
 export async function isOpenShift(kube: Kube): Promise<boolean> {
   return (await kube.get('/apis/security.openshift.io/v1').catch(throwUnless(404))) !== undefined;
-}
-
-export async function hasPolicies(kube: Kube): Promise<boolean> {
-  return (await policyVersion(kube)) !== undefined;
 }
 
 /** Bindings of the agent and the sweeper that an earlier `install` made, and that are not among `wanted`. */

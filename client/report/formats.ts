@@ -6,12 +6,12 @@ import { yamlText } from '../../src/input/yaml.ts';
 import { mergePatchOf, patchCommands } from '../../src/model/plan/routing-patches.ts';
 import type { RoutingPatch } from '../../src/model/snapshot/routing-patch.ts';
 import { refKey } from '../../src/model/snapshot.ts';
+import { someOf } from '../../src/model/values/prose.ts';
 import { oneLine } from '../../src/network/drawing.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { HOLD_ORDER, isAboutHolds } from '../../src/planning/report/holds.ts';
 import { htmlReport } from '../../src/planning/report/html.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
-import { someOf } from '../../src/planning/report/wording.ts';
 
 /** Undefined for an output format that is not a report. @param files the input, which an HTML report names */
 export function reportRenderer(

@@ -1,6 +1,6 @@
 /** Finds the server whose plan a command applies. */
 import { Service } from '../claims/service.ts';
-import { withoutCredentials } from '../cluster/prometheus.ts';
+import { withoutCredentials } from '../terminal/credentials.ts';
 import { UsageError } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 

@@ -2,9 +2,10 @@
 
 import { nodesToRemove } from '../../src/model/plan/removable.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import { someOf } from '../../src/model/values/prose.ts';
 import { code, markdownMoves } from '../../src/planning/report/markdown.ts';
 import { type ListedMove, listedMoves } from '../../src/planning/report/moves.ts';
-import { disruption, perMonth, someOf, status } from '../../src/planning/report/wording.ts';
+import { disruption, perMonth, status } from '../../src/planning/report/wording.ts';
 import { nodeReasons } from '../../src/reasons/moves/explain-moves.ts';
 import { labelled } from '../terminal/layout.ts';
 import { moveTable, paragraphs, planDetails } from '../terminal/plan-table.ts';

@@ -1,6 +1,6 @@
 /** Builds the commands that Restow suggests. They repeat the user's arguments, so they keep the cluster and the safeguards. */
 
-import { withoutCredentials } from '../cluster/prometheus.ts';
+import { withoutCredentials } from './credentials.ts';
 import { shellCommand } from './layout.ts';
 
 /** Parsed arguments: the value of each flag, and the others as `files`. */

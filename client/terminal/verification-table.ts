@@ -1,5 +1,5 @@
 import { counted } from '../../src/model/values/counted.ts';
-import { someOf } from '../../src/planning/report/wording.ts';
+import { someOf } from '../../src/model/values/prose.ts';
 import type { Verification } from '../verify/verify.ts';
 import { textTable } from './text-table.ts';
 

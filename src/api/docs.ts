@@ -1,7 +1,7 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
+import type { AppEnv } from './context.ts';
 import { DOCS_SCRIPT } from './docs-script.ts';
 import { PROBLEM_CODES, problemKind } from './http/problem.ts';
-import type { AppEnv } from './openapi/operation.ts';
 import type { Service } from './service.ts';
 
 /** Forbids external and inline resources. Swagger UI's style sheet needs `data:` images. */

@@ -6,7 +6,7 @@ import type { Options } from '../model/options.ts';
 import type { Move, Plan } from '../model/plan.ts';
 import { excluding } from '../model/request/agent-limits.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-import { someOf } from '../planning/report/wording.ts';
+import { someOf } from '../model/values/prose.ts';
 import type { RunScope } from '../rules/run-scope.ts';
 import { withCurrentWorkloads } from '../rules/slot-check.ts';
 

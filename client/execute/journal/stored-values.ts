@@ -4,7 +4,7 @@
  */
 import type { OwnerReference } from 'kubernetes-types/meta/v1';
 import type { Kube } from '../../cluster/kube.ts';
-import { withoutCredentials } from '../../cluster/prometheus.ts';
+import { withoutCredentials } from '../../terminal/credentials.ts';
 import { type Group, needsGate } from '../groups/group.ts';
 import type { RunSlot } from './approval.ts';
 import { CONFIG_MAP_BYTES, compress, decompress } from './compression.ts';

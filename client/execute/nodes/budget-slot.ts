@@ -2,8 +2,8 @@
 
 import type { Move } from '../../../src/model/plan.ts';
 import { ownerKey } from '../../../src/model/replicas/owners.ts';
+import { someOf } from '../../../src/model/values/prose.ts';
 import type { Violation } from '../../../src/model/violation.ts';
-import { someOf } from '../../../src/planning/report/wording.ts';
 import { OF_SPREAD, violationsOf } from '../../../src/rules/rest-of-run.ts';
 import { movesOf } from '../../../src/rules/slot-check.ts';
 import type { RunSlot } from '../journal/approval.ts';

@@ -6,7 +6,7 @@ import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
 import { isLive } from '../../../src/kubernetes/pods/live.ts';
 import { awaitsSuccessor } from '../../../src/kubernetes/pods/pending.ts';
 import type { Move } from '../../../src/model/plan/slots.ts';
-import { someOf } from '../../../src/planning/report/wording.ts';
+import { someOf } from '../../../src/model/values/prose.ts';
 import { podKey } from '../../../src/rules/pod-key.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';

@@ -7,9 +7,9 @@ import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.t
 import { unreachedNodes } from '../../../src/model/scheduling/borders.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
 import { podKey } from '../../../src/rules/pod-key.ts';
+import { hasPolicies } from '../../cluster/admission-policies.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { hasPolicies } from '../../install/apply.ts';
 import { type Group, groupFor, hashLabelOf, stopsFirst, unsupportedCause } from '../groups/group.ts';
 import { podsByName } from '../objects/lookup.ts';
 import { controllerOf, isReady, nameOf } from '../objects/pods.ts';

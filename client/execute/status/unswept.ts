@@ -1,6 +1,6 @@
 /** Tells what a sweeper leaves to a client, because it may write only in some namespaces. */
 
-import { someOf } from '../../../src/planning/report/wording.ts';
+import { someOf } from '../../../src/model/values/prose.ts';
 import { stopsFirst } from '../groups/group.ts';
 import type { Journal } from '../journal/journal.ts';
 

@@ -3,11 +3,12 @@ import type { Context } from 'hono';
 import { type AuditEntry, audit, listAudit } from '../../store/audit.ts';
 import { drawId } from '../../store/draw-id.ts';
 import type { Statement } from '../../store/tenant-store.ts';
+import type { AppEnv } from '../context.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { listOf, PageQuery, pageHandler } from '../http/pages.ts';
-import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
-import { storeOf } from './access.ts';
 
 const Entry = z
   .strictObject({

@@ -1,14 +1,16 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { addKey, keyById, listKeys, revokeKey, rotateKey, type StoredKey } from '../../store/keys.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
 import { noSuch } from '../http/problem.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation, pathId } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonBody, jsonResponse, operation, pathId } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
-import { SCOPES, storeOf } from './access.ts';
+import { SCOPES } from './access.ts';
 import { writeAudited } from './audit.ts';
 import { drawKey } from './new-key.ts';
 import { DeploymentLimit } from './reach.ts';

@@ -1,6 +1,7 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import type { AppEnv } from '../context.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonResponse, operation } from '../openapi/operation.ts';
 import { SCOPES } from './access.ts';
 
 const Me = z

@@ -1,8 +1,9 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { eraseTenant } from '../../store/erase-tenant.ts';
+import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, operation } from '../openapi/operation.ts';
-import { storeOf } from './access.ts';
+import { storeOf } from '../http/store.ts';
+import { operation } from '../openapi/operation.ts';
 
 /** DELETE /v1/tenants/{tenant}. */
 export function tenant(app: OpenAPIHono<AppEnv>): void {

@@ -2,11 +2,12 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { formatMoney, money } from '../../model/decimal.ts';
 import { Money } from '../../model/values/amounts.ts';
 import { changeDeployment } from '../../store/deployments.ts';
-import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 

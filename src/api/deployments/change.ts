@@ -10,10 +10,10 @@ import type { KnownDeployment } from '../../store/deployments.ts';
 import { drawId } from '../../store/draw-id.ts';
 import { type EventType, emit } from '../../store/events.ts';
 import type { Statement } from '../../store/tenant-store.ts';
-import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
+import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
-import type { AppEnv } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
 import type { Service } from '../service.ts';
 import { findPlan, planShown } from './plan-format.ts';
 

@@ -3,10 +3,11 @@ import { listOverviews, type OverviewRow } from '../../store/deployment-overview
 import { plansById } from '../../store/deployment-plans.ts';
 import { eraseDeployment, listDeployments, type StoredDeployment } from '../../store/deployments.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
-import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
+import type { AppEnv } from '../context.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   Deployment,

@@ -4,9 +4,10 @@ import type { Context } from 'hono';
 import { deploymentPlan } from '../../store/deployment-plans.ts';
 import { deploymentByName } from '../../store/deployments.ts';
 import type { Statement } from '../../store/tenant-store.ts';
-import { hasScope, missingScope, storeOf } from '../auth/access.ts';
+import { hasScope, missingScope } from '../auth/access.ts';
 import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
+import { storeOf } from '../http/store.ts';
 
 /** @throws RequestProblem `forbidden` unless the caller may plan, or has made the deployment's latest claim */
 export async function requireUploader(context: Context<AppEnv>, name: string): Promise<void> {

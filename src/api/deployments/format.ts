@@ -5,10 +5,10 @@ import { PlainName } from '../../model/values/names.ts';
 import type { Bill } from '../../planning/realized-saving.ts';
 import { monthlyAmount } from '../../planning/report/wording.ts';
 import { deploymentByName, type KnownDeployment, type StoredSnapshot } from '../../store/deployments.ts';
-import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { noSuch } from '../http/problem.ts';
-import type { AppEnv } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
 import { DeploymentOverview } from './overview.ts';
 
 /** Named deployments as the API shows them. */

@@ -9,8 +9,8 @@ import { aimedOptions, aimedSnapshot, type ObserverLimits } from '../../network/
 import { addDecision, rememberWatch, targetsOf } from '../../store/deployment-targets.ts';
 import { drawId } from '../../store/draw-id.ts';
 import type { Statement } from '../../store/tenant-store.ts';
-import { storeOf } from '../auth/access.ts';
-import type { AppEnv } from '../openapi/operation.ts';
+import type { AppEnv } from '../context.ts';
+import { storeOf } from '../http/store.ts';
 import type { Service } from '../service.ts';
 import { isFromAgent } from './agent-limits.ts';
 import { findDeployment } from './format.ts';

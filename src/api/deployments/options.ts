@@ -20,10 +20,11 @@ import {
 } from '../../store/deployments.ts';
 import { optionDatesOf, setOptionDates } from '../../store/option-dates.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
-import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput, validate } from '../http/body.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation, textHeader } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonBody, jsonResponse, operation, textHeader } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 

@@ -19,11 +19,11 @@ import {
   type StoredDeployment,
   snapshotById,
 } from '../../store/deployments.ts';
-import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { noSuch, RequestProblem } from '../http/problem.ts';
+import { storeOf } from '../http/store.ts';
 import { BestPlan, EXAMPLE_JOB_ID, progressExample } from '../jobs/format.ts';
-import type { AppEnv } from '../openapi/operation.ts';
 import { deploymentParams, EXAMPLE_SNAPSHOT, findDeployment } from './format.ts';
 
 /** Plans of a named deployment as the API shows them. */

@@ -10,16 +10,17 @@ import {
   removeExtender,
   type StoredExtender,
 } from '../../store/extender-endpoints.ts';
-import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
 import { randomHex } from '../auth/new-key.ts';
 import { requireDeployment } from '../auth/reach.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
 import { noSuch } from '../http/problem.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation, pathId } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonBody, jsonResponse, operation, pathId } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const ExtenderRequest = z

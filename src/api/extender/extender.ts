@@ -12,10 +12,11 @@ import {
 import { sha256 } from '../../model/canonical.ts';
 import { kindOf } from '../../model/values/error-list.ts';
 import { extenderByAddress } from '../../store/extender-endpoints.ts';
+import type { AppEnv } from '../context.ts';
 import { MAX_BODY_BYTES, parseForeign, readBytes } from '../http/body.ts';
 import { faultOf } from '../http/observe.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation, textHeader } from '../openapi/operation.ts';
+import { jsonBody, jsonResponse, operation, textHeader } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { FOLLOWED, type Followed, followEndpoint } from './follow.ts';
 

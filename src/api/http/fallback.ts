@@ -3,7 +3,7 @@ import type { Context } from 'hono';
 import { ServerBusy } from '../../admission/load.ts';
 import { databaseFault } from '../../store/fault.ts';
 import { NewerData } from '../../store/newer-data.ts';
-import type { AppEnv } from '../openapi/operation.ts';
+import type { AppEnv } from '../context.ts';
 import type { Service } from '../service.ts';
 import { faultOf } from './observe.ts';
 import { problemBody, problemKind, problemResponse, RequestProblem } from './problem.ts';

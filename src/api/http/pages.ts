@@ -2,8 +2,9 @@ import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import type { Page, Position } from '../../store/page.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
-import { storeOf } from '../auth/access.ts';
-import { type AppEnv, jsonResponse, readQuery } from '../openapi/operation.ts';
+import type { AppEnv } from '../context.ts';
+import { jsonResponse, readQuery } from '../openapi/operation.ts';
+import { storeOf } from './store.ts';
 
 /** Cursor pagination, newest first: `?limit=50`, then `&cursor=` with the previous page's `next`. */
 

@@ -1,10 +1,11 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
 import { audit } from '../../store/audit.ts';
 import { eraseJob, stopJob } from '../../store/jobs.ts';
-import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
+import type { AppEnv } from '../context.ts';
+import { storeOf } from '../http/store.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { findJob, jobAnswer, jobParams } from './answer.ts';
 import { endedExample, Job } from './format.ts';

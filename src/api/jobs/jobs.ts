@@ -11,27 +11,22 @@ import { keepingExclusions } from '../../planning/settings/combine.ts';
 import { parseDays } from '../../planning/settings/text.ts';
 import type { NewJob } from '../../store/jobs.ts';
 import type { Statement } from '../../store/tenant-store.ts';
-import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { readInput, readOptionalBody } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { faultOf } from '../http/observe.ts';
+import { storeOf } from '../http/store.ts';
 import { PreferHeader, preferredWait, waitForEnd } from '../http/wait.ts';
 import { example } from '../openapi/examples.ts';
-import {
-  type AppEnv,
-  jsonContent,
-  jsonResponse,
-  madeId,
-  operation,
-  textHeader,
-} from '../openapi/operation.ts';
+import { jsonContent, jsonResponse, madeId, operation, textHeader } from '../openapi/operation.ts';
 import { PlanBody } from '../plans/plans.ts';
 import { requireCapacity } from '../plans/solving.ts';
 import { requestBody, WITH_SCORES } from '../requests/format.ts';
+import { JOB_FIELDS } from '../requests/job-fields.ts';
 import { requestReader } from '../requests/reader.ts';
 import type { Service } from '../service.ts';
 import { findJob, jobAnswer, jobParams, notFound } from './answer.ts';
-import { endedExample, JOB_FIELDS, Job, metadataOf, queuedExample } from './format.ts';
+import { endedExample, Job, metadataOf, queuedExample } from './format.ts';
 
 export const OptionChanges = z
   .strictObject({

@@ -1,14 +1,16 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { jobText, listJobs, type StoredJob } from '../../store/jobs.ts';
-import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { storeOf } from '../http/store.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonResponse, operation } from '../openapi/operation.ts';
 import { PlanRequest } from '../plans/plans.ts';
+import { JobName } from '../requests/job-fields.ts';
 import type { Service } from '../service.ts';
 import { findJob, idOf, jobAnswer, jobParams, notFound } from './answer.ts';
-import { endedExample, Job, JobMetadata, JobName, JobState, metadataOf } from './format.ts';
+import { endedExample, Job, JobMetadata, JobState, metadataOf } from './format.ts';
 import { wakeJobs } from './jobs.ts';
 
 const JobQuery = PageQuery.extend({

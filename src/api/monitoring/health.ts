@@ -1,8 +1,9 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { isAnswering } from '../../store/is-answering.ts';
+import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { EXAMPLE_VERSION } from '../openapi/examples.ts';
-import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const Health = z.strictObject({ status: z.literal('ok'), solverVersion: z.string() }).meta({

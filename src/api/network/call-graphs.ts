@@ -1,6 +1,7 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import { CallGraph } from './call-graph-format.ts';
 import { CallGraphRequest, readCallGraphRequest } from './call-graph-request.ts';
 

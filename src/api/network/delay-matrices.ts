@@ -2,8 +2,9 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { field } from '../../model/input/readable.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { kindOf, show } from '../../model/values/error-list.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import { GeneratedDelays, GeneratedDelaysRequest, readGeneratedDelays } from './generated-delays.ts';
 import { MeasuredDelays, MeasuredDelaysRequest, readMeasuredDelays } from './measured-delays.ts';
 

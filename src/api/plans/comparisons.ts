@@ -5,9 +5,10 @@ import { Comparison, ComparisonRequest } from '../../comparisons/comparison.ts';
 import { readComparison } from '../../comparisons/read-request.ts';
 import { withPlannedEstimates } from '../../planning/prepare-snapshot.ts';
 import { withOptionsInFull } from '../../planning/settings/read.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput, validate } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const STAYING = { slots: [] };

@@ -2,8 +2,8 @@ import type { Context } from 'hono';
 import type { Caller } from '../../jobs/runner.ts';
 import { totalReplicas } from '../../model/snapshot/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
-import type { AppEnv } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 /**

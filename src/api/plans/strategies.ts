@@ -1,8 +1,9 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { STRATEGY_CHOICES } from '../../model/options.ts';
 import { STRATEGIES } from '../../solver/strategies.ts';
+import type { AppEnv } from '../context.ts';
 import { EXAMPLE_VERSION } from '../openapi/examples.ts';
-import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const StrategySummary = z

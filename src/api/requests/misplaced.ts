@@ -2,8 +2,8 @@
 import type { JsonRecord } from '../../input/record.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { invalid } from '../http/body.ts';
-import { JOB_FIELDS } from '../jobs/format.ts';
 import type { Fields } from './format.ts';
+import { JOB_FIELDS } from './job-fields.ts';
 
 const ROUTES: ReadonlyMap<string, string> = new Map([
   ['scores', 'POST /v1/plans, /v1/jobs or /v1/reports'],

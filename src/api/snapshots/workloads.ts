@@ -2,8 +2,9 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { Snapshot } from '../../model/snapshot.ts';
 import { type DrawnWorkload, drawWorkload } from '../../workloads/draw-workload.ts';
 import { WorkloadRequest } from '../../workloads/request.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 
 const GeneratedWorkload = z
   .strictObject({

@@ -1,10 +1,11 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { planLinks } from '../../events/links.ts';
 import { EVENT_TYPES, type EventType } from '../../store/events.ts';
+import type { AppEnv } from '../context.ts';
 import { EXAMPLE_DEPLOYMENT, EXAMPLE_SNAPSHOT } from '../deployments/format.ts';
 import { Moment } from '../http/moments.ts';
 import { EXAMPLE_JOB_ID } from '../jobs/format.ts';
-import { type AppEnv, jsonBody } from '../openapi/operation.ts';
+import { jsonBody } from '../openapi/operation.ts';
 import { EXAMPLE_SUBSCRIPTION } from './format.ts';
 
 /** Event payloads. They name what happened to which resource, and hold nothing confidential. */

@@ -2,11 +2,12 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { drawId } from '../../store/draw-id.ts';
 import { deliverTo, insertEvent, type NewEvent, replay } from '../../store/events.ts';
 import { listDeliveries } from '../../store/subscriptions.ts';
-import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { Delivery, deliveryShown, EXAMPLE_DELIVERY, findSubscription, subscriptionParams } from './format.ts';
 

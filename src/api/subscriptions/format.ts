@@ -8,10 +8,10 @@ import {
   type StoredSubscription,
   subscriptionById,
 } from '../../store/subscriptions.ts';
-import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { noSuch } from '../http/problem.ts';
-import type { AppEnv } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
 import { pathId } from '../openapi/operation.ts';
 
 /** Subscriptions to events as the API shows them. */

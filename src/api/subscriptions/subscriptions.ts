@@ -14,12 +14,13 @@ import {
   rotateSubscription,
   type StoredSubscription,
 } from '../../store/subscriptions.ts';
-import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   EXAMPLE_SUBSCRIPTION,

@@ -4,13 +4,14 @@ import { deliveryById, listDeliveries, type StoredDelivery } from '../../store/w
 import type { Alert } from '../../webhooks/alert.ts';
 import { Unreadable } from '../../webhooks/source.ts';
 import { SOURCES, type SourceName } from '../../webhooks/sources.ts';
-import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
 import { noSuch } from '../http/problem.ts';
+import { storeOf } from '../http/store.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deliver, foresee, hashed, OUTCOME } from './deliver.ts';
 import { endpointParams, namedEndpoint } from './format.ts';

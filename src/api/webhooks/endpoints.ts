@@ -9,14 +9,15 @@ import {
   removeEndpoint,
   rotateSecret,
 } from '../../store/webhook-endpoints.ts';
-import { storeOf } from '../auth/access.ts';
 import { auditEntry, writeAudited } from '../auth/audit.ts';
 import { randomHex } from '../auth/new-key.ts';
 import { requireDeployment } from '../auth/reach.ts';
+import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   CreatedEndpoint,

@@ -10,10 +10,10 @@ import {
 } from '../../store/webhook-endpoints.ts';
 import { TOPIC_ARN } from '../../webhooks/sns.ts';
 import { SOURCE_NAMES } from '../../webhooks/sources.ts';
-import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { noSuch, type RequestProblem } from '../http/problem.ts';
-import type { AppEnv } from '../openapi/operation.ts';
+import { storeOf } from '../http/store.ts';
 import { pathId } from '../openapi/operation.ts';
 
 /** Webhook endpoints as the API shows them. */

@@ -13,10 +13,11 @@ import { isOneOf, secretOf } from '../../webhooks/secret.ts';
 import { type Outside, Unreadable, Untrusted } from '../../webhooks/source.ts';
 import { SOURCES, type SourceName } from '../../webhooks/sources.ts';
 import { countRequest } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
 import { parseForeign, readBytes } from '../http/body.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
-import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deliver, hashed, OUTCOME, postponed } from './deliver.ts';
 

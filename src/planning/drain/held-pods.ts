@@ -10,8 +10,8 @@ import type { Plan } from '../../model/plan.ts';
 import type { Replica } from '../../model/replicas/replicas.ts';
 import { forbiddenRestarts, staysAsPrimary } from '../../model/snapshot/restarts.ts';
 import { refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { sentence } from '../../model/values/prose.ts';
 import { PodRemedies, type Remedy } from '../../reasons/remedies.ts';
-import { sentence } from '../report/wording.ts';
 import { type HostedPod, hostedPods } from './pods.ts';
 
 interface Hold {

@@ -11,16 +11,18 @@ import { isHeld } from '../../model/scheduling/holds.ts';
 import { statedZone } from '../../model/scheduling/zones.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { plain, sentence, someOf } from '../../model/values/prose.ts';
 import type { Rule, Violation } from '../../model/violation.ts';
-import { ruleRemedy } from '../../reasons/remedies.ts';
+import { type Remedy, ruleRemedy } from '../../reasons/remedies.ts';
 import { brokenNodesIn, IGNORE_FAULTS, withBrokenNodesOpen } from '../broken-nodes.ts';
-import type { Risk } from '../report/format.ts';
-import { plain, sentence, someOf } from '../report/wording.ts';
 import type { Solved } from '../solve-request.ts';
 import { heldPods } from './held-pods.ts';
 import { podOfMove, withFreePods, withoutReplicas } from './pods.ts';
 
-export interface Obstacle extends Pick<Risk, 'flags' | 'options'> {
+export interface Obstacle {
+  /** What lifts it, as flags and as options. */
+  readonly flags?: Remedy['flags'] | undefined;
+  readonly options?: Remedy['options'] | undefined;
   /** A pin's code, a rule, `recreate`, `excluded`, `compliance`, `node-broken`, `room` or `unknown`. */
   readonly cause: string;
   /** Pods as `namespace/name`, or the rule's subjects. */

@@ -6,10 +6,10 @@ import { isHeld } from '../../model/scheduling/holds.ts';
 import { sortedRecord } from '../../model/snapshot/placement.ts';
 import { refKey } from '../../model/snapshot.ts';
 import { isRecord } from '../../model/values/records.ts';
-import type { HoldPatch } from '../report/format.ts';
 import type { Solved } from '../solve-request.ts';
 import { affinityPatch, type NodeAffinity, withHold, withoutHold } from './affinity.ts';
 import { assumedFacts } from './facts.ts';
+import type { HoldPatch } from './hold-patch.ts';
 import { locationTerms } from './location-terms.ts';
 
 export interface HoldPatches {

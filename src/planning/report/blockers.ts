@@ -15,6 +15,7 @@ import { byName, occupiedNodes } from '../../model/snapshot/placement.ts';
 import { forbiddenRestarts, isReplicatedOnly, staysAsPrimary } from '../../model/snapshot/restarts.ts';
 import { type Node, refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { sentence } from '../../model/values/prose.ts';
 import { allOf, PodRemedies, type Remedy } from '../../reasons/remedies.ts';
 import { hostsOf } from '../hosts.ts';
 import { entryHolds, entryRemedy, unsteeredWorkloads } from './entry-holds.ts';
@@ -22,7 +23,7 @@ import { budgetRemedy } from './failed-nodes.ts';
 import type { Blocker, Report } from './format.ts';
 import { savingTest } from './saving-test.ts';
 import { settingNames } from './setting-names.ts';
-import { monthlyAmount, roughly, sentence, sumOfPrices } from './wording.ts';
+import { monthlyAmount, roughly, sumOfPrices } from './wording.ts';
 
 /** The causes that are no pin of a pod, and the pins that a blocker words differently. */
 const CAUSES: Readonly<Record<string, { about: string; remedy?: string }>> = {

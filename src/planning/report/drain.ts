@@ -2,12 +2,12 @@
 
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
+import { plain, someOf } from '../../model/values/prose.ts';
 import { type Obstacle, obstaclesOf, undrainedNodes } from '../drain/obstacles.ts';
 import type { Solved } from '../solve-request.ts';
 import { cutOffText, downtimeText } from './downtime.ts';
 import type { Report, Risk } from './format.ts';
 import { type Reader, settingNames } from './setting-names.ts';
-import { plain, someOf } from './wording.ts';
 
 /** Something that keeps a named node in use. */
 export interface DrainObstacle extends Omit<Obstacle, 'reason'>, Pick<Risk, 'reason' | 'message'> {}

@@ -5,9 +5,10 @@ import { nodesToRemove } from '../../model/plan/removable.ts';
 import { ownerKey, ownerOfPart, workloadsByOwner } from '../../model/replicas/owners.ts';
 import { countsOf, occupiedNodes } from '../../model/snapshot/placement.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { sentence, someOf } from '../../model/values/prose.ts';
 import type { Solved } from '../solve-request.ts';
 import { billToday } from './bill-today.ts';
-import { monthlyAmount, roughly, sentence, signedMoney, someOf, sumOfPrices } from './wording.ts';
+import { monthlyAmount, roughly, signedMoney, sumOfPrices } from './wording.ts';
 
 export function failedNodes({ nodes }: Snapshot): Snapshot['nodes'] {
   return nodes.filter(({ ready, removableReason }) => ready === false && removableReason !== 'starting');

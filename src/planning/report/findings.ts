@@ -1,11 +1,12 @@
 /** The lists that every view for people shows: one entry for each cause, the worst first. */
 
+import { someOf } from '../../model/values/prose.ts';
 import type { Report, Risk } from './format.ts';
 import { holdFindings } from './holds.ts';
 import { NAMES } from './risks.ts';
 import { localRoutingLines } from './traffic.ts';
 import { isMixed, joinedWarnings } from './warning-text.ts';
-import { isManifestChange, pendingLines, someOf } from './wording.ts';
+import { isManifestChange, pendingLines } from './wording.ts';
 
 export interface RiskEntry extends Risk {
   /** The message with its remedy and more of its subjects. It equals `message` if there is no more to say. */

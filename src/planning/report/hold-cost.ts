@@ -3,10 +3,11 @@ import { termsWithoutHold } from '../../model/scheduling/hold-terms.ts';
 import { holdIn, isHeld } from '../../model/scheduling/holds.ts';
 import { preferredTerms, requiredTerms } from '../../model/scheduling/node-selection.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { someOf } from '../../model/values/prose.ts';
 import type { Solve, Solved } from '../solve-request.ts';
 import type { Report } from './format.ts';
 import { briefly, gapOf, OPTIMIZING } from './steps.ts';
-import { monthlyAmount, roughly, signedMoney, someOf } from './wording.ts';
+import { monthlyAmount, roughly, signedMoney } from './wording.ts';
 
 /** Empty unless the search finds a lower bill. */
 export async function priceHolds(solved: Solved, solve: Solve): Promise<Pick<Report, 'existingHolds'>> {

@@ -9,8 +9,9 @@ import { replicasOf } from '../../model/replicas/replicas.ts';
 import { forbiddenRestarts, staysAsPrimary } from '../../model/snapshot/restarts.ts';
 import { DEFAULT_CURRENCY, type Node, refKey, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { someOf } from '../../model/values/prose.ts';
 import type { ReportWarning } from './format.ts';
-import { monthlyAmount, roughly, someOf, sumOfPrices } from './wording.ts';
+import { monthlyAmount, roughly, sumOfPrices } from './wording.ts';
 
 export const LEFT_TO_KARPENTER = 'left-to-karpenter';
 /** Pin reasons that stop Karpenter too. */

@@ -1,6 +1,7 @@
 import { keepsAllNodes } from '../../model/options/goals.ts';
 import { readableUnits, resourceUnits } from '../../model/quantity.ts';
 import { counted } from '../../model/values/counted.ts';
+import { sentence, someOf } from '../../model/values/prose.ts';
 import { oneLine } from '../../network/drawing.ts';
 import { isPartialDump } from './advice.ts';
 import { blockerText } from './blockers.ts';
@@ -18,8 +19,6 @@ import {
   percent,
   perMonth,
   requestChangeText,
-  sentence,
-  someOf,
   statedResources,
   utilizationColumns,
 } from './wording.ts';

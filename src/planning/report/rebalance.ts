@@ -8,10 +8,10 @@ import { FAULTS, type FaultCounts } from '../../model/options/objective.ts';
 import { nodesToRemove } from '../../model/plan/removable.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
+import { someOf } from '../../model/values/prose.ts';
 import type { Solved } from '../solve-request.ts';
 import type { ReportWarning } from './format.ts';
 import { warningFor } from './warning-text.ts';
-import { someOf } from './wording.ts';
 
 const MENDED: Record<keyof FaultCounts, (count: number) => string> = {
   missedLimits: (count) => `${counted(count, 'more latency limits')} met`,

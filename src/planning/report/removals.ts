@@ -7,9 +7,10 @@ import { nodesToRemove } from '../../model/plan/removable.ts';
 import type { Plan } from '../../model/plan.ts';
 import { retentions } from '../../model/scheduling/retentions.ts';
 import type { Node, Snapshot } from '../../model/snapshot.ts';
+import { someOf } from '../../model/values/prose.ts';
 import type { ReportWarning } from './format.ts';
 import { warningFor } from './warning-text.ts';
-import { someOf, sumOfPrices } from './wording.ts';
+import { sumOfPrices } from './wording.ts';
 
 export function removerIn(snapshot: Snapshot): (node: Node) => 'karpenter' | 'cluster-autoscaler' | 'user' {
   const managed = new Set(snapshot.facts?.fullGroupNodes).union(new Set(snapshot.alternatives?.autoscaled));

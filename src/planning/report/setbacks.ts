@@ -6,9 +6,9 @@ import { setbacksOf } from '../../model/advice/setbacks.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName } from '../../model/snapshot/placement.ts';
 import type { Node, Snapshot } from '../../model/snapshot.ts';
+import { someOf } from '../../model/values/prose.ts';
 import type { ReportWarning } from './format.ts';
 import { warningFor } from './warning-text.ts';
-import { someOf } from './wording.ts';
 
 /** Limits somewhat above a node's memory are common, and rarely reached together. */
 const HIGH_LIMITS = 150;

@@ -10,13 +10,13 @@ import { ownerKey } from '../../model/replicas/owners.ts';
 import { restartGroups, restartsFor } from '../../model/snapshot/restarts.ts';
 import { type Node, refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { plain, someOf } from '../../model/values/prose.ts';
 import { permittedOffers } from '../solve-request.ts';
 import type { StepOptions } from './format.ts';
 import type { KnownNeed } from './needs.ts';
 import { lacksUsage, rightSizeDetails, withFewestChanges } from './right-size.ts';
 import { REGION_BORDER } from './safeguards.ts';
 import type { StepRule } from './step-rule.ts';
-import { plain, someOf } from './wording.ts';
 
 export const STEPS: readonly StepRule[] = [
   REGION_BORDER,

@@ -9,9 +9,10 @@ import { resourceUnits } from '../../model/quantity.ts';
 import type { WhatIfFacts } from '../../model/snapshot/cluster-facts.ts';
 import type { Node } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { plain, someOf } from '../../model/values/prose.ts';
 import type { Solved } from '../solve-request.ts';
 import type { Report, ReportWarning } from './format.ts';
-import { monthlyAmount, plain, roughly, signedMoney, someOf } from './wording.ts';
+import { monthlyAmount, roughly, signedMoney } from './wording.ts';
 
 type Room = NonNullable<Report['room']>;
 type Size = WhatIfFacts['workloads'][number]['before'];

@@ -7,17 +7,12 @@ import type { Plan } from '../../model/plan.ts';
 import type { BeforeAndAfter } from '../../model/snapshot/bill.ts';
 import type { RestartOptions } from '../../model/snapshot/restarts.ts';
 import { counted } from '../../model/values/counted.ts';
+import { someOf } from '../../model/values/prose.ts';
+import type { RequestChange } from '../right-sizing/request-change.ts';
 import { CHANGE, WHAT_IF } from '../what-if.ts';
 import { callsText, policyAim, slowerText } from './calls.ts';
 import { downtimeText } from './downtime.ts';
-import type {
-  GroupChange,
-  Report,
-  ReportGroup,
-  ReportWarning,
-  RequestChange,
-  Utilization,
-} from './format.ts';
+import type { GroupChange, Report, ReportGroup, ReportWarning, Utilization } from './format.ts';
 import { type Reader, settingNames } from './setting-names.ts';
 
 export const HOURS_PER_MONTH = 730;
@@ -102,26 +97,6 @@ export function hourly(amount: string): string {
 /** Per mille, rounded up: a gap is never shown smaller than it is. */
 export function percent(gap: string): string {
   return `${Math.ceil(Math.round(Number(gap) * 1e6) / 1000) / 10} %`;
-}
-
-export function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
-}
-
-/** As many names as fit in the given characters. @param unnamed how many more there are */
-export function someOf(names: readonly string[], characters = 120, unnamed = 0): string {
-  let length = 0;
-  const shown = names.filter((name, i) => {
-    length += name.length + 2;
-    return i === 0 || length <= characters;
-  });
-  const rest = names.length - shown.length + unnamed;
-  return shown.join(', ') + (rest > 0 ? ` and ${rest} more` : '');
-}
-
-/** Views print a headline as it is, so a name in one keeps only the characters that Kubernetes allows. */
-export function plain(name: string): string {
-  return name.replaceAll(/[^a-z\d ./-]/gi, '?');
 }
 
 export function groupTitle({ group, instanceType, isSpot, isControlPlane }: ReportGroup): string {

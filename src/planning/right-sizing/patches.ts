@@ -6,9 +6,9 @@ import { formatMoney, MONEY_SCALE } from '../../model/decimal.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import type { Resize } from '../../model/snapshot/resizes.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { RequestChange } from '../report/format.ts';
 import { RESOURCES } from '../usage/readings.ts';
 import { freedBy } from './fewest.ts';
+import type { RequestChange } from './request-change.ts';
 import { withResizes } from './resized.ts';
 
 const CENT = 10n ** BigInt(MONEY_SCALE - 2);

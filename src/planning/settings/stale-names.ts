@@ -5,9 +5,9 @@ import type { Options } from '../../model/options.ts';
 import type { PlanRequest } from '../../model/read-request.ts';
 import { withWarning } from '../../model/snapshot/with-facts.ts';
 import { type Call, refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { someOf } from '../../model/values/prose.ts';
 import type { StatedNetwork } from '../../network/stated-network.ts';
 import type { ObjectIndex } from '../object-index.ts';
-import { someOf } from '../report/wording.ts';
 
 type Objects = Pick<ObjectIndex, 'all'>;
 const KINDS = ['nodes', 'workloads', 'namespaces'] as const;

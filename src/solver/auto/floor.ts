@@ -2,6 +2,7 @@
  * The phase `floor`. Allowing more must never cost more, so this solves each lesser request exactly as it would be
  * solved alone, unless a bound shows that its plan cannot win.
  */
+
 import { poolNameOf } from '../../model/options/openable.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { LesserRequest, Problem, Schedule } from '../../model/problem.ts';
@@ -16,8 +17,8 @@ import type { Task } from '../task.ts';
 import { withCertainRules } from '../unopened-domains.ts';
 import type { Context, StageEnd } from './context.ts';
 import { selectAmongCases, selectionWork } from './selection/branch-and-bound.ts';
+import { FINAL_RULES_WORK } from './selection/tuning.ts';
 import { bestOf, offer, type State } from './state.ts';
-import { FINAL_RULES } from './tuning.ts';
 
 /** The result of a request. */
 interface Solved {
@@ -110,7 +111,7 @@ function* mayWin(
   for (const column of needed) nodes[column] = 1;
   const cut = { nodes, moves: 0, slots: 0, least: needed.length, isCapacity: false };
   const cuts = needed.length > 0 ? [...state.cuts, cut] : [...state.cuts];
-  const work = FINAL_RULES.boundWork * selectionWork(problem);
+  const work = FINAL_RULES_WORK * selectionWork(problem);
   const { bound } = yield* selectAmongCases(model, { alpha: problem.alpha, closed }, cuts, value, work);
   return bound < value;
 }

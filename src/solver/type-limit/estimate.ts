@@ -1,8 +1,9 @@
 /** Estimates the value of a problem's best plan from the master alone, in a fraction of the work of a packing. */
+
 import type { Problem } from '../../model/problem.ts';
 import { selectAmongCases, selectionWork } from '../auto/selection/branch-and-bound.ts';
 import { selectionModel } from '../auto/selection/master.ts';
-import { FINAL_RULES } from '../auto/tuning.ts';
+import { FINAL_RULES_WORK } from '../auto/selection/tuning.ts';
 import { decode, encode } from '../codec.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Turn } from '../sequence.ts';
@@ -30,7 +31,7 @@ interface Estimate {
 
 function estimateOf(problem: Problem): Estimate {
   const meter = new Meter();
-  const work = FINAL_RULES.boundWork * selectionWork(problem);
+  const work = FINAL_RULES_WORK * selectionWork(problem);
   const task = selectAmongCases(selectionModel(problem), { alpha: problem.alpha }, [], Infinity, work);
   const { bound } = complete(meter.run(task));
   // A note is stored as JSON, which has no infinity.

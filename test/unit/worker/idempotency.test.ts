@@ -2,12 +2,13 @@ import { env } from 'cloudflare:workers';
 import { OpenAPIHono } from '@hono/zod-openapi';
 import { expect, test } from 'vitest';
 import { access } from '../../../src/api/auth/access.ts';
+import type { AppEnv } from '../../../src/api/context.ts';
 import { readBody } from '../../../src/api/http/body.ts';
 import { answerTheRest } from '../../../src/api/http/fallback.ts';
 import { idempotency } from '../../../src/api/http/idempotency.ts';
 import { observe } from '../../../src/api/http/observe.ts';
 import { RequestProblem } from '../../../src/api/http/problem.ts';
-import { type AppEnv, madeId, operation } from '../../../src/api/openapi/operation.ts';
+import { madeId, operation } from '../../../src/api/openapi/operation.ts';
 import type { Service } from '../../../src/api/service.ts';
 
 /** An API that makes notes, whose writer may fail. */

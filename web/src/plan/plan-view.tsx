@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { counted } from '../../../src/model/values/counted.ts';
+import { someOf } from '../../../src/model/values/prose.ts';
 import { blockerText, subjectsOf } from '../../../src/planning/report/blockers.ts';
 import { findingsOf } from '../../../src/planning/report/findings.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
@@ -9,7 +10,6 @@ import type { ListedMove } from '../../../src/planning/report/moves.ts';
 import {
   groupTitle,
   roughly,
-  someOf,
   statedResources,
   utilizationColumns,
 } from '../../../src/planning/report/wording.ts';

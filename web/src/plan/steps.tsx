@@ -1,9 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
-import type { Report, RequestChange, Step } from '../../../src/planning/report/format.ts';
+import type { Report, Step } from '../../../src/planning/report/format.ts';
 import { stepsFor } from '../../../src/planning/report/reader.ts';
 import { settingNames } from '../../../src/planning/report/setting-names.ts';
 import { addedBy, fruitlessText, ladderTitle } from '../../../src/planning/report/steps.ts';
 import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
+import type { RequestChange } from '../../../src/planning/right-sizing/request-change.ts';
 import { Card, List } from '../ui/parts.tsx';
 
 /** The controls that only the live page has. */

@@ -3,6 +3,7 @@ import type { Options } from '../../../src/model/options.ts';
 import { isReplicatedOnly } from '../../../src/model/snapshot/restarts.ts';
 import { isAboutLatency, isAboutSlowCalls } from '../../../src/model/suggested-price.ts';
 import { counted } from '../../../src/model/values/counted.ts';
+import { sentence } from '../../../src/model/values/prose.ts';
 import { crossings, policyAim, roundTripText } from '../../../src/planning/report/calls.ts';
 import { downtimeText } from '../../../src/planning/report/downtime.ts';
 import { findingsOf, type RiskEntry, riskEntries } from '../../../src/planning/report/findings.ts';
@@ -17,7 +18,6 @@ import {
   gapInMoney,
   idleCondition,
   otherShares,
-  sentence,
   statedResources,
 } from '../../../src/planning/report/wording.ts';
 import { amount, gapOf, number } from '../ui/format.ts';

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { milliseconds } from '../../../src/model/plan/network.ts';
 import { nodesToRemove } from '../../../src/model/plan/removable.ts';
-import { someOf } from '../../../src/planning/report/wording.ts';
+import { someOf } from '../../../src/model/values/prose.ts';
 import { amount, gapOf } from '../ui/format.ts';
 import { Card, Table } from '../ui/parts.tsx';
 import { sideFilesOf } from './file-fields.tsx';

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { DeploymentPlan, PlanState } from '../../../sdk/typescript/src/index.ts';
 import { MAX_APPROVED } from '../../../src/model/approved-by-policy.ts';
 import { type Goal, goalOf } from '../../../src/model/options/goals.ts';
-import { someOf } from '../../../src/planning/report/wording.ts';
+import { someOf } from '../../../src/model/values/prose.ts';
 import { api } from '../api/session.ts';
 import { dateTime } from '../ui/format.ts';
 import { isEmpty } from './state.tsx';

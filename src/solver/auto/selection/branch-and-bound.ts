@@ -1,9 +1,9 @@
 import type { Problem } from '../../../model/problem.ts';
 import { Meter, type Task } from '../../task.ts';
-import { FINAL_RULES } from '../tuning.ts';
 import type { FlowProgram } from './flow-program.ts';
 import type { Inequality } from './inequality.ts';
 import { type Goal, Master, type SelectionModel } from './master.ts';
+import { FURTHER_SPARES } from './tuning.ts';
 
 /** The best choice of nodes that was found. */
 export interface Selection {
@@ -110,7 +110,7 @@ function* relaxedCases(model: SelectionModel, goal: Goal, learned: Inequality[])
     while (isSolved && isOpen() && (yield* master.separate())) isSolved = yield* master.solve();
     const bound = master.simplex.bound() * master.scale;
     const prices = loss.largest.map((c) => problem.price[columns[c].nodes[0]]);
-    const extra = prices.length > 0 ? FINAL_RULES.furtherSpares * Math.min(...prices) : 0;
+    const extra = prices.length > 0 ? FURTHER_SPARES * Math.min(...prices) : 0;
     if (isSolved || !goal.restrictions)
       cases.push({ master, bound, index, expected: isSolved ? bound + extra : Number.POSITIVE_INFINITY });
   }
