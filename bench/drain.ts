@@ -1,7 +1,7 @@
 /** `npm run bench -- drain DUMP...`: how many nodes each drain command can empty. See results/drain.md for the method. */
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
-import { seen } from '../client/cluster/source.ts';
+import { loadCluster } from '../client/cluster/source.ts';
 import { drainRequest, planDrain } from '../client/drain/plan.ts';
 import { refusalOf } from '../client/drain/refusal.ts';
 import { occupies } from '../client/execute/nodes/retention.ts';
@@ -40,7 +40,7 @@ function disruptionsAllowed(budget: PodDisruptionBudget, pods: readonly Pod[]): 
 }
 
 for (const file of process.argv.slice(2)) {
-  const { collected } = await seen({ files: [file] });
+  const { collected } = await loadCluster({ files: [file] });
   const all = collected.all('Pod');
   const isEvictable = (pod: Pod): boolean => {
     const budgets = collected.all('PodDisruptionBudget').filter((budget) => covers(budget, pod));

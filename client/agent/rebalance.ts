@@ -1,5 +1,5 @@
 /**
- * The plans of `policy.rebalance`, and their turn beside consolidation. Consolidation keeps what they mend in zones and
+ * The plans of `policy.rebalance`, and their turn beside consolidation. Consolidation keeps what they gain in zones and
  * latency, by its rules. They in turn spread pods within a zone only if consolidation would then empty no node.
  */
 import { applyPlan } from '../../src/model/apply-plan.ts';
@@ -29,7 +29,7 @@ export interface Turn extends Decision {
 }
 
 export class Rebalancing {
-  /** Under churn there is always something to mend, so a due consolidation gets every second turn. */
+  /** Under churn there is always something to rebalance, so a due consolidation gets every second turn. */
   #wasLast = false;
   /** A plan may wait for its approval, so its turn is over only once pods have moved. */
   #offered = { isRebalance: false, lastMove: 0 };
@@ -112,7 +112,7 @@ async function rebalanced({ snapshot, options }: PlanRequest, solve: Solve): Pro
   return { request, plan: await solve(request) };
 }
 
-/** Whether a plan mends something that consolidation must then keep. */
+/** Whether a plan gains something that consolidation must then keep. */
 function isUrgent({ objective: { faults } }: Plan): boolean {
   return [faults?.missedLimits, faults?.sharingZone].some((count) => count && count.after < count.before);
 }

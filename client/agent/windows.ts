@@ -17,7 +17,7 @@ import { runSpecOf } from '../execute/plan/run-spec.ts';
 import type { AgentConfig } from './config.ts';
 import type { Reason } from './reasons.ts';
 
-/** How long after a window a slot may begin that mends the run's limits: by going on, and by moving back. */
+/** How long after a window a slot may begin that restores the run's limits: by going on, and by moving back. */
 const OVERTIME_MS = { forward: 30 * 60_000, back: 60 * 60_000 };
 const WEEK_MS = 7 * 24 * 3_600_000;
 
@@ -30,7 +30,7 @@ export function isInOvertime(config: AgentConfig, direction: keyof typeof OVERTI
 }
 
 /** Whether the next slot may begin after the window, because all its moves serve limits that the run has broken. */
-export async function mendsInOvertime(context: RunContext, config: AgentConfig): Promise<boolean> {
+export async function restoresInOvertime(context: RunContext, config: AgentConfig): Promise<boolean> {
   const { journal } = context;
   const { slot, moved = 0, isBack } = journal.progress;
   if (isBack) return isInOvertime(config, 'back');

@@ -30,7 +30,7 @@ export interface ClusterState extends ClusterSnapshot {
  * @param addOns NodePools, VPAs and other objects of kinds that are not collected
  * @throws Failure if an object is invalid
  */
-export function read(
+export function convertObjects(
   collected: Collected,
   settings: Given & PriceBook & ConversionSettings,
   title: string,

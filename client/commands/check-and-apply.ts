@@ -18,7 +18,7 @@ import type { Collected } from '../cluster/collect.ts';
 import { connect } from '../cluster/connect.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { pricesFrom } from '../cluster/prices.ts';
-import { seen } from '../cluster/source.ts';
+import { loadCluster } from '../cluster/source.ts';
 import { assumedBy, type ClusterState, withPoolLabels } from '../cluster/state.ts';
 import { oldVersion } from '../doctor/server.ts';
 import { evictionsText, type Preview, previewEvictions } from '../execute/drain/preview.ts';
@@ -153,7 +153,7 @@ async function check(
   // Here `--prometheus` serves the health query, not node prices.
   const asked = { kubeconfig, context, prices: values.prices };
   const kube = await connect(values, terminal);
-  const cluster = await seen(asked, assumedBy(plan));
+  const cluster = await loadCluster(asked, assumedBy(plan));
   const { snapshot, collected } = cluster;
   const foreign = foreignReason(plan, snapshot);
   if (foreign) throw new Failure(`${foreign}. Choose its cluster with --context`);

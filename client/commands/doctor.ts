@@ -2,7 +2,7 @@ import { sayCluster } from '../cluster/connect.ts';
 import { CLUSTER_FLAGS, CLUSTER_HELP, conversionOf } from '../cluster/flags.ts';
 import { Kube } from '../cluster/kube.ts';
 import { pricesOf } from '../cluster/prices.ts';
-import { seen } from '../cluster/source.ts';
+import { loadCluster } from '../cluster/source.ts';
 import { diagnose } from '../doctor/diagnose.ts';
 import { examine } from '../doctor/examine.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
@@ -31,7 +31,7 @@ ${OUTPUT_HELP}`,
     if (kube) sayCluster(kube, terminal);
     const { server, cluster } = kube
       ? await examine(kube, { ...conversionOf(values), ...(await pricesOf(values)) })
-      : { server: undefined, cluster: await seen(values) };
+      : { server: undefined, cluster: await loadCluster(values) };
     const findings = diagnose(server, cluster);
     terminal.out(format({ findings }, () => findingsTable(findings)));
     return findings.some(({ severity }) => severity === 'error') ? 1 : 0;

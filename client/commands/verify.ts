@@ -1,6 +1,6 @@
 import { sayCluster } from '../cluster/connect.ts';
 import { CLUSTER_FLAGS, CLUSTER_HELP } from '../cluster/flags.ts';
-import { seen } from '../cluster/source.ts';
+import { loadCluster } from '../cluster/source.ts';
 import { assumedBy } from '../cluster/state.ts';
 import { hasOutstayed } from '../execute/objects/emptied-label.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
@@ -29,7 +29,7 @@ ${OUTPUT_HELP}`,
     const { values, positionals } = readFlags(argv, FLAGS);
     const format = formatOf(values);
     const plan = planFrom(onePlan(positionals));
-    const { snapshot, title, collected } = await seen(
+    const { snapshot, title, collected } = await loadCluster(
       { ...withConfiguredPrices(values), needsPods: true },
       assumedBy(plan),
     );

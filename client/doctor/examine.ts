@@ -10,7 +10,7 @@ import { hasPolicies } from '../cluster/admission-policies.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { type ClusterState, read } from '../cluster/state.ts';
+import { type ClusterState, convertObjects } from '../cluster/state.ts';
 import { gateApi } from '../execute/gate/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { isSweeperAlive, sweptNamespaces } from '../execute/journal/sweeper-lease.ts';
@@ -38,7 +38,7 @@ export async function examine(
     !denied.some((right) => right.verb === verb && right.resource === resource && right.name === undefined);
   const isPlanner = !denied.some(({ role }) => role === 'restow-planner');
   const cluster = isPlanner
-    ? read(await collect(kube), prices, 'the cluster', await collectServices(kube, () => {}))
+    ? convertObjects(await collect(kube), prices, 'the cluster', await collectServices(kube, () => {}))
     : undefined;
   const hasNamespace = cluster?.collected
     .all('Namespace')

@@ -67,7 +67,7 @@ const WORDS = {
   room: ['no pod needs the room any more', 'the moves would no longer make room for the pods'],
 };
 
-/** Why the slots no longer serve the run's goal. Moves that mend a limit which the run has broken always do. */
+/** Why the slots no longer serve the run's goal. Moves that restore a limit which the run has broken always do. */
 export function againstGoal(goal: RunGoal | undefined, run: RunState, slots: Slots): LostGoal | undefined {
   if (!goal) return undefined;
   const { snapshot, unrestricted = snapshot, start } = run;

@@ -3,7 +3,7 @@ import { brokenNodesIn } from '../../../src/planning/broken-nodes.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { collect, collectedFrom } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { read } from '../../cluster/state.ts';
+import { convertObjects } from '../../cluster/state.ts';
 import { Failure } from '../../terminal/failure.ts';
 import type { BatchContext, RunContext } from '../context/context.ts';
 import { type Group, stopsFirst } from '../groups/group.ts';
@@ -32,5 +32,5 @@ async function signsOf(kube: Kube): Promise<Map<string, string>> {
   const objects = (await collect(kube)).objects.items.map((each) =>
     each['kind'] === 'Node' ? { ...each, spec: { ...recordAt(each, 'spec'), unschedulable: false } } : each,
   );
-  return brokenNodesIn(read(collectedFrom(objects), {}, 'the cluster').snapshot);
+  return brokenNodesIn(convertObjects(collectedFrom(objects), {}, 'the cluster').snapshot);
 }

@@ -9,7 +9,7 @@ import { movesOf } from '../../../src/rules/slot-check.ts';
 import type { RunSlot } from '../journal/approval.ts';
 import { sourcesOf } from '../journal/approval.ts';
 import type { RunSpec } from '../journal/records.ts';
-import { brokenAfter, mendedBy } from '../plan/broken-limits.ts';
+import { brokenAfter, restoredBy } from '../plan/broken-limits.ts';
 import { concernedBy } from '../plan/limit-moves.ts';
 import type { RepairInput } from '../plan/repair-input.ts';
 import { type Regrouped, regrouped, withFirst } from '../plan/split-slot.ts';
@@ -154,7 +154,7 @@ function allowedPart(
     }
     tied.push(...ties.flat());
     for (const tie of ties) sets = joined(sets, sourcesOf(tie));
-    // A tie may join no sets and still help: one node can mend a limit that was broken before, once it goes first.
+    // A tie may join no sets and still help: one node can restore a limit that was broken before, once it goes first.
     nodes = new Set(allowedOf(sets));
     if (nodes.symmetricDifference(tried).size === 0) break;
   }
@@ -188,7 +188,7 @@ function withEarliest(
     for (let moves = slot.moves.filter(isWanted); moves.length > 0 && tries-- > 0; ) {
       const first = [...beside, ...moves];
       const order = regrouped(slots, first);
-      const broken = mendedBy(input, brokenAfter(input, first), movesOf(slots));
+      const broken = restoredBy(input, brokenAfter(input, first), movesOf(slots));
       const violations = [...broken, ...violationsOf(input, order)];
       if (violations.length === 0) return order;
       const objected = new Set(violations.flatMap((each) => namedBy(each, moves)));
@@ -210,7 +210,7 @@ function tiedWorkloads(input: RepairInput, part: readonly Move[], runSpec: RunSp
   );
   return [
     ...ofCalls.map((each) => concernedBy([each], runSpec)),
-    ...mendedBy(input, ofSpread, input.plannedSlots[0].moves).map(
+    ...restoredBy(input, ofSpread, input.plannedSlots[0].moves).map(
       ({ subject }) => new Set([ownerKey(subject.split(' ')[0])]),
     ),
   ];

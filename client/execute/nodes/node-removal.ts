@@ -5,7 +5,7 @@ import { REMOVABLE } from '../../../src/kubernetes/pins/annotations.ts';
 import { retentions } from '../../../src/model/scheduling/retentions.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { Collected, collectedFrom } from '../../cluster/collect.ts';
-import { read } from '../../cluster/state.ts';
+import { convertObjects } from '../../cluster/state.ts';
 import { currentObjects } from '../../cluster/watch-cache.ts';
 import type { RunContext } from '../context/context.ts';
 import { getNode } from '../objects/nodes.ts';
@@ -72,7 +72,7 @@ export class NodeGuard {
       return 'without the permission to list persistentvolumes and daemonsets, Restow cannot tell if it holds data';
     const own = [{ ...node, kind: 'Node' }, ...pods.map((pod) => ({ ...pod, kind: 'Pod' }))];
     const objects = [...own.map((each) => ({ ...each, apiVersion: 'v1' })), ...storage.objects.items];
-    const [found] = retentions(read(collectedFrom(objects), {}, 'the cluster').snapshot).values();
+    const [found] = retentions(convertObjects(collectedFrom(objects), {}, 'the cluster').snapshot).values();
     return IRREPLACEABLE.includes(found?.cause)
       ? `it must be kept (${found.daemon ?? found.cause})`
       : undefined;

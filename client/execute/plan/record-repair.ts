@@ -11,7 +11,7 @@ import type { Approval, RunSlot } from '../journal/approval.ts';
 import { approvalOf, routesOf, sourcesOf } from '../journal/approval.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { Progress } from '../journal/records.ts';
-import { brokenAfter, limitKey, mendedBy } from './broken-limits.ts';
+import { brokenAfter, limitKey, restoredBy } from './broken-limits.ts';
 import type { Repaired } from './repair.ts';
 import type { RepairInput } from './repair-input.ts';
 import { placementOf } from './run-spec.ts';
@@ -109,7 +109,7 @@ function progressAfter(
   const planned = input.plannedSlots[0]?.moves.filter(({ from }) => sources.has(from)) ?? [];
   const remaining = endsSlot ? [] : slots[0].moves;
   const isSplit = !isDeepStrictEqual(routesOf(planned), routesOf(remaining));
-  const broken = isSplit ? mendedBy(input, brokenAfter(input, remaining), planned) : [];
+  const broken = isSplit ? restoredBy(input, brokenAfter(input, remaining), planned) : [];
   return {
     ...(endsSlot && { slot: slot + 1, moved: 0 }),
     ...(broken.length > 0 && { splitLimits: [...new Set([...splitLimits, ...broken.map(limitKey)])] }),

@@ -77,7 +77,7 @@ export class Stall {
     this.#log(reason, now - lastStepAt);
   }
 
-  /** An owner often mends a rollout within minutes, and an undo then restores the count. Only `abort` cannot wait for that. */
+  /** An owner often fixes a rollout within minutes, and an undo then restores the count. Only `abort` cannot wait for that. */
   #givesUp(deployment: Deployment | undefined, isFutile: boolean): boolean {
     if (this.#abandonsRollouts) return isFutile || deployment?.spec?.paused === true;
     return isFutile && hasRolloutFailed(deployment);

@@ -10,7 +10,7 @@ const CAUSE = 'node-not-ready';
 /** Warns if the replicas on nodes that are not ready cannot start elsewhere after the plan. */
 export function failedNodeWarnings(
   { defaults }: Snapshot,
-  { deployment: indexed, options, plan, replay }: CheckContext,
+  { indexed, options, plan, replay }: CheckContext,
 ): Warning[] {
   const { nodes, workloads } = indexed;
   const failed = [...nodes.keys()].filter((node) => !nodes[node].ready && nodes[node].hosted > 0);

@@ -4,7 +4,7 @@ import type { Warning } from '../plan.ts';
 
 /** What a plan risks for replicated groups: a failover, and a majority in one place where that rule is lifted. */
 export function groupWarnings(context: CheckContext): Warning[] {
-  const { deployment: indexed, replay } = context;
+  const { indexed, replay } = context;
   const { replicated = [], workloads } = indexed;
   const moves = Map.groupBy(
     replay.flatMap(({ carried }) => carried),

@@ -16,8 +16,8 @@ import type { Snapshot } from '../snapshot.ts';
 export function laterTrafficRise(snapshot: Snapshot, plan: Plan, only?: ReadonlySet<string>): bigint {
   const { options } = plan;
   const given = inForceWithCalls(snapshot, options, targetNodes(plan));
-  const deployment = indexSnapshot(given, options);
-  const context = { deployment, options, plan, replay: replay(deployment, plan) };
+  const withoutPending = indexSnapshot(given, options);
+  const context = { indexed: withoutPending, options, plan, replay: replay(withoutPending, plan) };
   const { drift, indexed } = new AfterPlan(context, startedBy(given, options, plan), 0n);
   const holds = statedHolds(indexed, plan.holds?.workloads);
   const { traffic = 0 } = exposedCosts(

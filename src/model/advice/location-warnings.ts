@@ -14,7 +14,7 @@ export function locationWarnings(context: CheckContext): Warning[] {
 }
 
 /** The workloads that a plan without `keepSpread` gathers in one zone. */
-function gathered({ deployment: indexed, replay, options }: CheckContext): Warning[] {
+function gathered({ indexed, replay, options }: CheckContext): Warning[] {
   if (options.keepSpread || replay.length === 0) return [];
   const zonesOf = (placed: Placed): Set<string | undefined> =>
     new Set(placed.map(({ node }) => indexed.nodes[node].zone));
@@ -28,7 +28,7 @@ function gathered({ deployment: indexed, replay, options }: CheckContext): Warni
 }
 
 /** The workloads that end in one place of a level because of an exception, each at its lowest such level. */
-function gaveWay({ deployment: indexed, replay, options }: CheckContext): Warning[] {
+function gaveWay({ indexed, replay, options }: CheckContext): Warning[] {
   if (!options.spreadExceptions) return [];
   const usual = keptLevels({ ...options, spreadExceptions: [] });
   const end = placedInTheEnd(indexed, replay);
@@ -48,7 +48,7 @@ function gaveWay({ deployment: indexed, replay, options }: CheckContext): Warnin
 }
 
 /** Safeguards that were asked for, but that lack the facts to act on. */
-function idleOptions({ deployment: indexed, options }: CheckContext): Warning[] {
+function idleOptions({ indexed, options }: CheckContext): Warning[] {
   const scaleUp = options.reserve?.scaleUp;
   const facts = {
     keepsSpread: options.keepSpread,

@@ -33,10 +33,7 @@ export function networkWarnings(snapshot: Snapshot, context: CheckContext, start
 }
 
 /** A call that stays within a limit of its own, or within the floor of `keepLatency`, is no cause for concern. */
-function slowerCalls(
-  { slower }: PlanNetwork,
-  { deployment: indexed, options, replay }: CheckContext,
-): Warning[] {
+function slowerCalls({ slower }: PlanNetwork, { indexed, options, replay }: CheckContext): Warning[] {
   const [, after] = bothPlacements(indexed, replay);
   const calls = new Map(indexed.allCalls?.map((call) => [call.subject, call]));
   const [worst, ...others] = slower.filter(({ from, to }) => {
@@ -66,7 +63,7 @@ function missedLatency({ missed: [first, ...others] }: PlanNetwork): Warning[] {
 }
 
 /** What the rule replica-load would refuse in the end where it is lifted, and the same for calls with reach `nearest`. */
-function overloadedReplicas({ deployment: indexed, options, replay }: CheckContext): Warning[] {
+function overloadedReplicas({ indexed, options, replay }: CheckContext): Warning[] {
   const { allCalls = [], workloads, network } = indexed;
   const atOnce = [{ stated: [], carried: replay.flatMap(({ carried }) => carried) }];
   const sides = bothPlacements(indexed, replay);
@@ -90,7 +87,7 @@ function overloadedReplicas({ deployment: indexed, options, replay }: CheckConte
 }
 
 /** Any pod that moves may be a caller of a node-local workload whose callers are unknown. */
-function nodeLocal({ deployment: { workloads, allCalls = [] }, replay }: CheckContext): Warning[] {
+function nodeLocal({ indexed: { workloads, allCalls = [] }, replay }: CheckContext): Warning[] {
   const called = new Set(allCalls.map(({ to }) => to));
   return workloads
     .filter(({ route }, workload) => replay.length > 0 && route === 'node-local' && !called.has(workload))
@@ -103,7 +100,7 @@ function nodeLocal({ deployment: { workloads, allCalls = [] }, replay }: CheckCo
 
 /** Topology hints follow each zone's share of the CPU, which changes as nodes are removed. */
 function changedHints({ workloads, nodes }: Snapshot, context: CheckContext): Warning[] {
-  const { deployment: indexed, options, plan, replay, recomputed } = context;
+  const { indexed, options, plan, replay, recomputed } = context;
   if (!workloads.some(({ routing }) => routing === 'zone-hints')) return [];
   const { hints = [] } = endState(indexed, options, replay, emptyNodes(indexed, options, plan, replay));
   // Where traffic has a price, the effect is known exactly.

@@ -12,7 +12,7 @@ import type { Warning } from '../plan.ts';
 import { byName } from '../snapshot/placement.ts';
 import { counted } from '../values/counted.ts';
 
-type Run = Pick<CheckContext, 'deployment' | 'replay'>;
+type Run = Pick<CheckContext, 'indexed' | 'replay'>;
 
 export function slowMoveWarnings(run: Run): Warning[] {
   const exceeded = exceededDuringMoves(run);
@@ -22,14 +22,14 @@ export function slowMoveWarnings(run: Run): Warning[] {
 }
 
 /** The names of the calls and paths. One that misses its limit today counts only if it gets slower. */
-export function exceededDuringMoves({ deployment, replay }: Run): string[] {
-  const paths = pathLatency({ deployment, replay, options: { latencyIn: 'copies' } });
-  return [...new Set([...slowCalls({ deployment, replay }), ...paths].map(({ subject }) => subject))].sort(
+export function exceededDuringMoves({ indexed, replay }: Run): string[] {
+  const paths = pathLatency({ indexed, replay, options: { latencyIn: 'copies' } });
+  return [...new Set([...slowCalls({ indexed, replay }), ...paths].map(({ subject }) => subject))].sort(
     byName,
   );
 }
 
-function slowCalls({ deployment: indexed, replay }: Run): Set<LimitedCall> {
+function slowCalls({ indexed, replay }: Run): Set<LimitedCall> {
   const { calls, callsOf, network } = indexed;
   const places = new Places(indexed);
   const longest = (call: LimitedCall, callers: ReadonlySet<number>, callees: ReadonlySet<number>): number =>

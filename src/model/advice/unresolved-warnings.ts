@@ -64,12 +64,12 @@ function stayingText({ workloads }: Snapshot, { options, plan }: CheckContext): 
 
 /** The overloads that exist before and after the plan. Under `repair`, `unmet` lists them already. */
 function lastingOverloads(
-  { deployment, plan, replay }: CheckContext,
+  { indexed, plan, replay }: CheckContext,
   inherited: readonly Violation[],
 ): string[] {
   const before = new Set(inherited.map(nameOf)).difference(new Set(plan.unmet?.map(nameOf)));
   if (before.size === 0) return [];
-  return overloadedInTheEnd(deployment, replay)
+  return overloadedInTheEnd(indexed, replay)
     .map(nameOf)
     .filter((name) => before.has(name));
 }

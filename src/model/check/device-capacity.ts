@@ -154,6 +154,6 @@ export function walkDevices(
  * Rule device-capacity: the arrivals of a slot, the largest first, each find room on one device of their node, or on
  * whole devices. An original keeps its device until its slot ends. Excess 1 per node and slot.
  */
-export function deviceCapacity({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function deviceCapacity({ indexed, replay }: CheckContext): Violation[] {
   return replay.length === 0 ? [] : walkDevices(indexed, replay).violations;
 }

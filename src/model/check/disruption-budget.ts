@@ -9,7 +9,7 @@ import type { CheckContext } from './context.ts';
  * API never evicts a pod that two budgets cover (pkg/registry/core/pod/storage/eviction.go): excess 1 per workload
  * and slot.
  */
-export function disruptionBudget({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function disruptionBudget({ indexed, replay }: CheckContext): Violation[] {
   const { namespaces, workloads } = indexed;
   const { budgets, budgetsOf } = namespaces;
   if (budgets.length === 0) return [];

@@ -5,7 +5,7 @@ import type { CheckContext } from './context.ts';
  * Rule drain: nothing arrives on a drained node. Excess 1 per node and slot. Replicas that remain on it are no
  * violation; `unmet.ts` reports them.
  */
-export function drain({ deployment: { nodes }, options, replay }: CheckContext): Violation[] {
+export function drain({ indexed: { nodes }, options, replay }: CheckContext): Violation[] {
   const drained = new Set(options.drain?.nodes);
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ to, move: { replica } }): Violation[] => {

@@ -5,7 +5,7 @@ import type { CheckContext } from './context.ts';
  * Rule excluded: no replica of a workload that the options exclude moves, and nothing leaves, or arrives on, a node that
  * they exclude. Excess 1 per workload or node, and slot.
  */
-export function excluded({ deployment: indexed, options: { exclude }, replay }: CheckContext): Violation[] {
+export function excluded({ indexed, options: { exclude }, replay }: CheckContext): Violation[] {
   const nodes = new Set(exclude.nodes);
   const workloads = new Set(exclude.workloads);
   return replay.flatMap(({ carried }, index) =>

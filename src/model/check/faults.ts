@@ -28,10 +28,10 @@ interface Spread {
 
 export function faultObjective(
   snapshot: Snapshot,
-  { deployment, replay }: CheckContext,
+  { indexed, replay }: CheckContext,
   plain: Recomputed['objective'],
 ): Recomputed['objective'] {
-  const { counts: faults } = faultsOf(snapshot, deployment, replay);
+  const { counts: faults } = faultsOf(snapshot, indexed, replay);
   const unmet = FAULTS.map((fault) => ({ name: 'unmet' as const, value: String(faults[fault].after) }));
   return { ...plain, faults, levels: [...unmet, { name: 'moves', value: String(plain.moves) }] };
 }

@@ -9,7 +9,7 @@ import { walkUse } from './use.ts';
  * Rule gpu-headroom: where a replica without a GPU arrives, the node ends with the option's amount free for each idle
  * GPU, of every resource that the replica requests. Reported for the last slot. Excess in units of the resource.
  */
-export function gpuHeadroom({ deployment: indexed, options, replay }: CheckContext): Violation[] {
+export function gpuHeadroom({ indexed, options, replay }: CheckContext): Violation[] {
   const amounts = new Map(Object.entries(options.gpuHeadroom ?? {}));
   if (amounts.size === 0) return [];
   const { nodes, resources, workloads, allocatable } = indexed;

@@ -9,7 +9,7 @@ import { arrivalCells, walkUse } from './use.ts';
  * applies to each node and resource that an arrival of the slot requests, and implies the same for the final
  * placement. Excess in units of the resource.
  */
-export function headroom({ deployment: indexed, options, replay }: CheckContext): Violation[] {
+export function headroom({ indexed, options, replay }: CheckContext): Violation[] {
   const rooms = new Map(Object.entries(options.headroom ?? {}));
   if (rooms.size === 0) return [];
   const { resources } = indexed;

@@ -12,10 +12,7 @@ export function keepMajority(context: CheckContext): Violation[] {
 }
 
 /** What the rule refuses, whether or not it is in force. */
-export function gatherings({
-  deployment: indexed,
-  replay,
-}: CheckContext): { group: string; violation: Violation }[] {
+export function gatherings({ indexed, replay }: CheckContext): { group: string; violation: Violation }[] {
   const { replicated = [], workloads, pods } = indexed;
   if (replicated.length === 0) return [];
   const kinds = Object.entries({ node: pods.domains.eachNode(), zone: pods.domains.zones() });

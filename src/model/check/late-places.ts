@@ -14,10 +14,7 @@ type Locations = (workload: string) => ReadonlySet<number>;
  * Part of rule room: the calls and paths that miss their stated limit once the pending replicas run in their places.
  * One that misses its limit today may stay as slow.
  */
-export function latePlaces(
-  snapshot: Snapshot,
-  { deployment: indexed, replay, plan, options }: CheckContext,
-): string[] {
+export function latePlaces(snapshot: Snapshot, { indexed, replay, plan, options }: CheckContext): string[] {
   const { workloads, calls = [], paths = [] } = snapshot;
   const { network } = indexed;
   const places = Map.groupBy(

@@ -13,7 +13,7 @@ import type { Network } from './network.ts';
  * that move, or all callers if a callee moves.
  */
 export function latency(context: CheckContext): Violation[] {
-  const { deployment: indexed, replay } = context;
+  const { indexed, replay } = context;
   const { latencyIn } = context.options;
   const { calls, callsOf, network } = indexed;
   const walk = walkCopies(indexed);

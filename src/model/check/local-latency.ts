@@ -10,11 +10,7 @@ import { type Placement, startPlacement, walkPlacements } from './placements.ts'
  * that starts beyond its limit gets no slower, and no more of its callers exceed the limit. Under `copies`, this also
  * holds if all of a slot's callers move before its callees, or after them.
  */
-export function localLatency({
-  deployment: indexed,
-  options: { latencyIn },
-  replay,
-}: CheckContext): Violation[] {
+export function localLatency({ indexed, options: { latencyIn }, replay }: CheckContext): Violation[] {
   const { calls, callsOf, network } = indexed;
   if (!calls.some(({ route }) => route)) return [];
   const locationOf = (node: number): number => network.of[node];

@@ -9,12 +9,7 @@ import { emptyNodes, endState } from './end-state.ts';
  * Rule minimum-saving: a plan with moves saves at least the given total, and the given amount per move. Excess in
  * money.
  */
-export function minimumSaving({
-  deployment: indexed,
-  options,
-  plan: claim,
-  replay,
-}: CheckContext): Violation[] {
+export function minimumSaving({ indexed, options, plan: claim, replay }: CheckContext): Violation[] {
   const { plan = '0', perMove = '0' } = options.minimumSaving ?? {};
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   if (options.minimumSaving === undefined || moves === 0) return [];

@@ -2,7 +2,7 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /** Rule movable: a replica stays if it or its workload has `movable: false`. Excess 1 per replica and slot. */
-export function movable({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function movable({ indexed, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, movable: mayMove, move: { replica } }): Violation[] => {
       if (mayMove) return [];

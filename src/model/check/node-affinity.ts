@@ -8,7 +8,7 @@ import type { NodeFacts, WorkloadFacts } from './facts.ts';
  * required terms (Kubernetes: plugin NodeAffinity). Where it runs already it may stay. Excess 1 per workload, node and
  * slot.
  */
-export function nodeAffinity({ deployment: { nodes, workloads }, replay }: CheckContext): Violation[] {
+export function nodeAffinity({ indexed: { nodes, workloads }, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, to, move: { replica } }): Violation[] => {
       const { key } = workloads[workload];

@@ -7,7 +7,7 @@ import { arrivalCells, walkUse } from './use.ts';
  * Rule node-capacity, (3) of the paper: final use is at most allocatable, for each node and resource that an
  * arrival requests. Reported for the last slot. Excess in units of the resource.
  */
-export function nodeCapacity({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function nodeCapacity({ indexed, replay }: CheckContext): Violation[] {
   const walk = walkUse(indexed);
   const arrived = new Set<number>();
   for (const slot of replay) {

@@ -5,7 +5,7 @@ import type { CheckContext } from './context.ts';
  * Rule node-not-ready: nothing arrives on or leaves a node that is not ready, because its kubelet confirms no
  * deletion and detaches no volume. Excess 1 per node and slot.
  */
-export function nodeNotReady({ deployment: { nodes }, replay }: CheckContext): Violation[] {
+export function nodeNotReady({ indexed: { nodes }, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ from, to, move: { replica } }) =>
       [

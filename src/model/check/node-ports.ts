@@ -9,7 +9,7 @@ import { walkHosted } from './hosted.ts';
  * Rule node-ports: a replica arrives only where no other copy, old or new, takes one of its host ports (Kubernetes:
  * plugin NodePorts). Excess: how many copies do, per workload, node and slot.
  */
-export function nodePorts({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function nodePorts({ indexed, replay }: CheckContext): Violation[] {
   const { nodes, workloads } = indexed;
   const hasPorts = (workload: number) => workloads[workload].hostPorts.length > 0;
   if (!workloads.some((_, w) => hasPorts(w))) return [];

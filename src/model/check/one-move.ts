@@ -6,7 +6,7 @@ import { replicaId } from './replay.ts';
  * Rule one-move, (8) of the paper: no replica moves twice. Reported once per replica, for the slot of its second move;
  * excess is the number of further moves.
  */
-export function oneMove({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function oneMove({ indexed, replay }: CheckContext): Violation[] {
   const moves = new Map<string, { subject: string; slots: number[] }>();
   for (const [index, { carried }] of replay.entries()) {
     for (const { workload, move } of carried) {

@@ -11,7 +11,7 @@ const linksOf = ({ links }: IndexedSnapshot, rule: Rule): readonly LimitedLink[]
   links?.links.filter(({ to }) => (to === undefined) === (rule === 'uplink-bandwidth')) ?? [];
 
 /** Links whose load exceeds both their limit and their initial load, reported for the slot that adds the traffic. */
-export function overloaded({ deployment: indexed, options, replay }: CheckContext, rule: Rule): Violation[] {
+export function overloaded({ indexed, options, replay }: CheckContext, rule: Rule): Violation[] {
   const links = linksOf(indexed, rule);
   if (!indexed.links || links.length === 0) return [];
   const walk = new LinkLoads(indexed.links, links);

@@ -11,10 +11,10 @@ import { worstChains } from './worst-chain.ts';
  * the paths with a workload that moves in it. Excess in microseconds, or `unknown`.
  */
 export function pathLatency({
-  deployment: indexed,
+  indexed,
   options: { latencyIn },
   replay,
-}: Pick<CheckContext, 'deployment' | 'replay'> & {
+}: Pick<CheckContext, 'indexed' | 'replay'> & {
   options: Pick<CheckContext['options'], 'latencyIn'>;
 }): Violation[] {
   const { paths } = indexed;

@@ -12,7 +12,7 @@ export const AT_PEAK = 'in use at peak';
  * counts with its request if that is higher. The rule applies to each node and resource with peaks that an arrival
  * of the slot uses, and implies the same for the final placement. Excess in units of the resource.
  */
-export function peakUsage({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function peakUsage({ indexed, replay }: CheckContext): Violation[] {
   const { peaks } = indexed;
   if (peaks.resources.length === 0) return [];
   const walk = walkUse(peaks);

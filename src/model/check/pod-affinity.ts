@@ -10,7 +10,7 @@ import { Tallies } from './tally.ts';
  * of all its required terms. In any order of the slot, each of these domains must hold a replica that matches all
  * terms, unless the arriving replica is the only match. Excess 1 per workload, node and slot.
  */
-export function podAffinity({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function podAffinity({ indexed, replay }: CheckContext): Violation[] {
   const { nodes, workloads, pods } = indexed;
   const tallies = new Tallies(indexed);
   const near = (workload: number) => pods.affinity[workload] as Near;

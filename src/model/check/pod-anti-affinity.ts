@@ -8,7 +8,7 @@ import { Tallies } from './tally.ts';
  * domain with a copy that one of its required terms matches, or with a copy whose term matches it. A node without
  * the topology key is in no domain. Excess 1 per workload, node and slot.
  */
-export function podAntiAffinity({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function podAntiAffinity({ indexed, replay }: CheckContext): Violation[] {
   const { nodes, workloads, pods } = indexed;
   const tallies = new Tallies(indexed);
   return tallies.judge(

@@ -7,11 +7,7 @@ import { hostedInTheEnd } from './unmet.ts';
  * Rule pool-minimum: at least the pool's minimum of nodes are in use after the plan. Excess in nodes, for the
  * whole plan.
  */
-export function poolMinimum({
-  deployment: indexed,
-  options: { pools = [] },
-  replay,
-}: CheckContext): Violation[] {
+export function poolMinimum({ indexed, options: { pools = [] }, replay }: CheckContext): Violation[] {
   const hosted = hostedInTheEnd(indexed, replay);
   return pools.flatMap(({ name, selector, minimum }): Violation[] => {
     const inUse = indexed.nodes.filter(

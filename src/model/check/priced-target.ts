@@ -6,7 +6,7 @@ import type { CheckContext } from './context.ts';
  * Rule priced-target: nothing arrives on an initially empty node of unknown price, nor on a virtual one in a plan that
  * seeks a saving. Excess 1 per node and slot.
  */
-export function pricedTarget({ deployment: { nodes }, replay, options }: CheckContext): Violation[] {
+export function pricedTarget({ indexed: { nodes }, replay, options }: CheckContext): Violation[] {
   const seeksSaving = goalOf(options) === 'save';
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ to, move: { replica } }): Violation[] => {

@@ -8,7 +8,7 @@ import type { CheckContext } from './context.ts';
  * quota is exceeded, the whole slot must fit, or admission would refuse it after its original has stopped. Excess
  * in units of the resource, per quota, resource and slot.
  */
-export function resourceQuota({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function resourceQuota({ indexed, replay }: CheckContext): Violation[] {
   const { quotas } = indexed.namespaces;
   if (quotas.length === 0) return [];
   return replay.flatMap(({ carried }, index) =>

@@ -21,7 +21,7 @@ import { NOWHERE, withPending } from './would-fit.ts';
 
 /** The objective of `makeRoom`: pods without a place, what new nodes and calls add to the cost, and moves. */
 export function roomLevels(
-  { deployment: indexed, options, plan, replay: replayed, room: given }: CheckContext,
+  { indexed, options, plan, replay: replayed, room: given }: CheckContext,
   calls?: StartedCosts['added'],
 ): Pick<Level, 'name' | 'value'>[] {
   const places = plan.room?.places ?? [];
@@ -108,16 +108,16 @@ const withPendingIndexed = perObject((_: IndexedSnapshot, given: Snapshot) =>
 );
 
 function refusedPlaces(
-  { deployment, options, plan, room: given }: CheckContext,
+  { indexed: withoutPending, options, plan, room: given }: CheckContext,
   places: readonly RoomPlace[],
 ): RoomPlace[] {
   if (!given) return [...places];
-  const indexed = withPendingIndexed(deployment, given.snapshot);
+  const indexed = withPendingIndexed(withoutPending, given.snapshot);
   const { nodes, workloads } = indexed;
   const replayed = replay(indexed, plan);
-  const unbilled = unbilledNodes(deployment, options);
+  const unbilled = unbilledNodes(withoutPending, options);
   const unusable = options.makeRoom ? unbilled.intersection(new Set(options.exclude.nodes)) : unbilled;
-  const staying = spareNodes(deployment, options, plan)
+  const staying = spareNodes(withoutPending, options, plan)
     .union(new Set(options.keep?.nodes))
     .union(new Set(places.map(({ node }) => node)).difference(unusable));
   const staysEmpty = (n: number): boolean =>
@@ -140,7 +140,8 @@ function refusedPlaces(
     const isAlone = counts.length === 1 && pending.filter((one) => one.workload === workload).length === 1;
     return volumes.some(
       (volume) =>
-        !isShared(volume) && (!isAlone || deployment.claimUsers(key.split('/')[0], volume.claim ?? '') > 0),
+        !isShared(volume) &&
+        (!isAlone || withoutPending.claimUsers(key.split('/')[0], volume.claim ?? '') > 0),
     );
   };
   const refused = [[], ...rollouts.values()].flatMap((surge) => {

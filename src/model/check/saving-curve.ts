@@ -16,7 +16,7 @@ import { spareNodes } from './reserve-scenarios.ts';
  * points, each in its original slot. It must match its stated figures and have a lower bill than the point before.
  * The subject is a JSON pointer to the point; excess 1.
  */
-export function savingCurve({ plan, deployment: indexed, options, violationsOf }: CheckContext): Violation[] {
+export function savingCurve({ plan, indexed, options, violationsOf }: CheckContext): Violation[] {
   const all = plan.slots.flatMap(({ moves }, slot) => moves.map((move) => ({ move, slot })));
   const taken = new Set<number>();
   const held = new Set(plan.room?.nodes.map(({ node }) => node)).difference(unbilledNodes(indexed, options));

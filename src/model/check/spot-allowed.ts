@@ -5,7 +5,7 @@ import type { CheckContext } from './context.ts';
  * Rule spot-allowed: only workloads that declare `spot` arrive on spot nodes. Excess 1 per workload, node and
  * slot.
  */
-export function spotAllowed({ deployment: { nodes, workloads }, replay }: CheckContext): Violation[] {
+export function spotAllowed({ indexed: { nodes, workloads }, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, to, move: { replica } }): Violation[] => {
       const { key, spot } = workloads[workload];

@@ -7,7 +7,7 @@ import type { CheckContext } from './context.ts';
  * Rule spot-share: after a slot in which a replica of a workload arrives on a spot node, at most its maximum share of its
  * replicas is on spot nodes. Excess in replicas, per workload and slot.
  */
-export function spotShare({ deployment: { nodes, workloads }, replay }: CheckContext): Violation[] {
+export function spotShare({ indexed: { nodes, workloads }, replay }: CheckContext): Violation[] {
   const onSpot = workloads.map(({ counts }) =>
     counts.reduce((sum, { node, count }) => sum + (nodes[node].isSpot ? count : 0), 0),
   );

@@ -15,7 +15,7 @@ import { type Replay, replay } from './replay.ts';
 
 /** A cluster in which the placed pods run from the start, and the plan's moves in it. */
 export interface Started {
-  readonly deployment: IndexedSnapshot;
+  readonly indexed: IndexedSnapshot;
   readonly replay: Replay;
   /** Whether a placed pod has a call with stress. */
   readonly hasTraffic: boolean;
@@ -29,12 +29,12 @@ export function startedBy(
 ): Started | undefined {
   if (!makeRoom || !(given.calls?.length || given.paths?.length)) return undefined;
   const { snapshot, started } = withPlacedPods(given, plan);
-  const deployment = indexSnapshot(snapshot, { makeRoom });
-  const placed = new Set(started.map(({ workload }) => deployment.findWorkload(workload)));
-  const hasTraffic = (deployment.allCalls ?? []).some(
+  const indexed = indexSnapshot(snapshot, { makeRoom });
+  const placed = new Set(started.map(({ workload }) => indexed.findWorkload(workload)));
+  const hasTraffic = (indexed.allCalls ?? []).some(
     ({ from, to, stress }) => stress > 0n && (placed.has(from) || placed.has(to)),
   );
-  return { deployment, replay: replay(deployment, plan), hasTraffic };
+  return { indexed, replay: replay(indexed, plan), hasTraffic };
 }
 
 export interface StartedCosts {
@@ -50,12 +50,12 @@ export interface StartedCosts {
 
 export function startedCosts(
   today: IndexedSnapshot,
-  { deployment, replay: moves, hasTraffic }: Started,
+  { indexed, replay: moves, hasTraffic }: Started,
   { communicationPrice }: ResolvedOptions,
 ): StartedCosts {
   const { traffic: charged = 0n } = trafficCharges(today, placedInTheEnd(today, []));
-  const { traffic } = trafficCharges(deployment, placedInTheEnd(deployment, moves));
-  const [[before], [, after]] = [bytesBeforeAndAfter(today, []), bytesBeforeAndAfter(deployment, moves)];
+  const { traffic } = trafficCharges(indexed, placedInTheEnd(indexed, moves));
+  const [[before], [, after]] = [bytesBeforeAndAfter(today, []), bytesBeforeAndAfter(indexed, moves)];
   const priced = (bytes: bigint): bigint =>
     (bytes * money(communicationPrice ?? 0)) / 10n ** BigInt(BYTE_DECIMALS);
   const added = { traffic: (traffic ?? 0n) - charged, communication: priced(after - before) };
@@ -64,7 +64,7 @@ export function startedCosts(
     before: formatMoney(start),
     after: formatMoney(start + rise),
   });
-  const communication = deployment.traffic && formatCommunication(before, after);
+  const communication = indexed.traffic && formatCommunication(before, after);
   const terms = {
     ...(communication &&
       communicationPrice !== undefined && { communication: rising(priced(before), added.communication) }),

@@ -6,11 +6,7 @@ import type { CheckContext } from './context.ts';
  * under `restarts` as the only one of its restart group in the slot, if it is no primary. A workload with
  * `restarts: evictable` moves only in that second way, and under that value. Excess 1 per replica and slot.
  */
-export function surge({
-  deployment: indexed,
-  replay,
-  options: { allowRecreate, restarts },
-}: CheckContext): Violation[] {
+export function surge({ indexed, replay, options: { allowRecreate, restarts } }: CheckContext): Violation[] {
   return replay.flatMap(({ stated }, index) => {
     const restarting = new Map<string, string>();
     const restartFault = (replica: string, workload: number): string | undefined => {

@@ -6,7 +6,7 @@ import type { CheckContext } from './context.ts';
  * Rule taint-toleration (Kubernetes: plugin TaintToleration): an arriving replica tolerates every NoSchedule and
  * NoExecute taint of its node. Excess 1 per workload, node and slot.
  */
-export function taintToleration({ deployment: { nodes, workloads }, replay }: CheckContext): Violation[] {
+export function taintToleration({ indexed: { nodes, workloads }, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, to, move: { replica } }): Violation[] => {
       const { key, tolerations } = workloads[workload];

@@ -15,7 +15,7 @@ export function topologySpread(context: CheckContext): Violation[] {
  * that an inclusion policy leaves out break that policy's own rule instead. Excess in replicas, or 1 for a missing
  * key, per workload, node and slot.
  */
-export function spreadOnArrival({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function spreadOnArrival({ indexed, replay }: CheckContext): Violation[] {
   const { nodes, workloads, pods } = indexed;
   const tallies = new Tallies(indexed);
   const found = tallies.judge(
@@ -69,7 +69,7 @@ function excessOf(
  * applies only to constraints that count their own workload; the others restrict only arrivals. Excess in
  * replicas, per workload, topology key and slot.
  */
-function spreadAfterSlots({ deployment: indexed, replay }: CheckContext): Violation[] {
+function spreadAfterSlots({ indexed, replay }: CheckContext): Violation[] {
   const { workloads, pods } = indexed;
   const moved = movedWorkloads(replay);
   const tallies = new Tallies(indexed);

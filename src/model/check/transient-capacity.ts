@@ -8,7 +8,7 @@ import { arrivalCells, walkUse } from './use.ts';
  * allocatable. It applies to each node and resource that an arrival of the slot requests. Excess in units of the
  * resource.
  */
-export function transientCapacity({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function transientCapacity({ indexed, replay }: CheckContext): Violation[] {
   const walk = walkUse(indexed);
   return replay.flatMap((slot, index) => {
     walk.enter(slot);

@@ -8,7 +8,7 @@ import type { NodeFacts } from './facts.ts';
  * Rule volume-node-affinity: a replica arrives only on a node from which each of its volumes can be reached (Kubernetes: plugins
  * VolumeBinding and VolumeZone). Excess 1 per workload, node and slot.
  */
-export function volumeNodeAffinity({ deployment: { nodes, workloads }, replay }: CheckContext): Violation[] {
+export function volumeNodeAffinity({ indexed: { nodes, workloads }, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, to, volumes, move: { replica } }): Violation[] => {
       if (reachesVolumes(volumes, nodes[to])) return [];

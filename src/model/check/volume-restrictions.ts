@@ -7,7 +7,7 @@ import type { CheckContext } from './context.ts';
  * single-node volume moves only by recreate. Replicas that share such a volume must stay together, so none of them
  * moves. Excess 1 per replica and slot.
  */
-export function volumeRestrictions({ deployment: indexed, replay }: CheckContext): Violation[] {
+export function volumeRestrictions({ indexed, replay }: CheckContext): Violation[] {
   const { workloads, claimUsers } = indexed;
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, volumes, move: { replica, mode } }): Violation[] => {

@@ -4,11 +4,7 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /** Rule workload-per-slot: limits the number of a workload's replicas that move in one slot. Excess in replicas. */
-export function workloadPerSlot({
-  deployment: indexed,
-  options: { budgets },
-  replay,
-}: CheckContext): Violation[] {
+export function workloadPerSlot({ indexed, options: { budgets }, replay }: CheckContext): Violation[] {
   const share = budgets?.workloadPerSlot;
   if (share === undefined) return [];
   return replay.flatMap(({ carried }, index) => {

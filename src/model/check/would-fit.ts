@@ -76,9 +76,7 @@ export function wouldFit(snapshot: Snapshot, context: CheckContext): Plan['would
   for (const rule of RULES) {
     const slots = [...plan.slots, ...tries.flatMap(thereAndBack)];
     const replayed = replay(indexed, { slots });
-    const broken = new Set(
-      rule({ ...context, deployment: indexed, replay: replayed }).map(({ slot }) => slot),
-    );
+    const broken = new Set(rule({ ...context, indexed, replay: replayed }).map(({ slot }) => slot));
     tries = tries.filter((_, i) => !broken.has(plan.slots.length + 2 * i + 1));
   }
   const first = new Map(tries.toReversed().map((place) => [place.workload, place]));

@@ -92,7 +92,7 @@ export async function higherFloor(
   return { ...figures, flags, options: raised };
 }
 
-/** The plan with `repair`, where the report's own misses a limit or leaves a node overloaded. It may mend nothing. */
+/** The plan with `repair`, where the report's own misses a limit or leaves a node overloaded. It may repair nothing. */
 export async function withRepair(first: Solved, solve: Solve): Promise<CallOffer | undefined> {
   const { snapshot, options } = atUsualEffort(first.request);
   const added = repairOptions(first.plan);
@@ -133,8 +133,8 @@ export async function gradualMove(
   const isCheaper =
     -signedMoney(figures.monthlyCost) > leastSaving(first) && missedBy(plan) <= missedBy(first.plan);
   if ((moreMet <= 0 && !isCheaper) || (!base && lacksMore(plan, first.plan))) return undefined;
-  const deployment = indexSnapshot(inForceWithCalls(snapshot, plan.options, targetNodes(plan)), plan.options);
-  const limitsExceeded = exceededDuringMoves({ deployment, replay: replay(deployment, plan) }).length;
+  const indexed = indexSnapshot(inForceWithCalls(snapshot, plan.options, targetNodes(plan)), plan.options);
+  const limitsExceeded = exceededDuringMoves({ indexed, replay: replay(indexed, plan) }).length;
   // Otherwise the search was only luckier.
   if (limitsExceeded === 0 && moreMet <= 0) return undefined;
   return {

@@ -109,7 +109,7 @@ function packRemedy(report: RemedyFacts): LatencyRemedy | undefined {
   };
 }
 
-/** Empty unless a repair was tried, and mended nothing. */
+/** Empty unless a repair was tried, and repaired nothing. */
 export function vainRepairText(report: RemedyFacts): string {
   const isVain = report.withRepair && !repairRemedy(report) && moreLimitsMet(report, report.gradualMove) <= 0;
   return isVain ? 'a repair was tried, and found no allowed moves that fix what is already wrong' : '';

@@ -13,18 +13,18 @@ import type { Solved } from '../solve-request.ts';
 import type { ReportWarning } from './format.ts';
 import { warningFor } from './warning-text.ts';
 
-const MENDED: Record<keyof FaultCounts, (count: number) => string> = {
+const REBALANCED: Record<keyof FaultCounts, (count: number) => string> = {
   missedLimits: (count) => `${counted(count, 'more latency limits')} met`,
   skewed: (count) => `${counted(count, 'pods')} back within spread constraints`,
   sharingZone: (count) => `${counted(count, 'pods')} out of crowded zones`,
   sharingNode: (count) => `${counted(count, 'pods')} off shared nodes`,
 };
 
-/** Such as `2 pods off shared nodes`. Empty if the plan mends nothing. */
-export function mendedText({ objective: { faults } }: Plan): string {
+/** Such as `2 pods off shared nodes`. Empty if the plan repairs nothing. */
+export function rebalancedText({ objective: { faults } }: Plan): string {
   return FAULTS.flatMap((name) => {
     const { before = 0, after = 0 } = faults?.[name] ?? {};
-    return after < before ? MENDED[name](before - after) : [];
+    return after < before ? REBALANCED[name](before - after) : [];
   }).join(', ');
 }
 
@@ -32,7 +32,7 @@ export function mendedText({ objective: { faults } }: Plan): string {
 export function rebalanceHeadline({ plan }: { readonly plan: Plan }): string | undefined {
   const { faults, moves } = plan.objective;
   if (!faults) return undefined;
-  if (moves > 0) return `Rebalance: ${mendedText(plan)}`;
+  if (moves > 0) return `Rebalance: ${rebalancedText(plan)}`;
   if (FAULTS.every((name) => faults[name].after === 0))
     return "Replicas are spread already. Rebalancing does not even out the nodes' load";
   return `Cannot rebalance: ${plan.status === 'optimal' ? 'no allowed move helps' : 'the search found no move that helps'}`;

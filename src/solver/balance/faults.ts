@@ -132,7 +132,7 @@ interface LeastFaults {
   readonly moves: number;
 }
 
-/** The faults that no plan mends, even if capacity and the rules between replicas allowed every move. */
+/** The faults that no plan removes, even if capacity and the rules between replicas allowed every move. */
 export const leastFaults = perObject(boundFaults);
 
 function boundFaults(problem: Problem): LeastFaults {
@@ -144,7 +144,7 @@ function boundFaults(problem: Problem): LeastFaults {
   const reachIn = memoized((domainOf: Int32Array) =>
     memoized((classes: string) => reachOf(problem, domainOf, JSON.parse(classes))),
   );
-  // A move mends at most one fault of each spread. So only the spreads of different workloads add up.
+  // A move removes at most one fault of each spread. So only the spreads of different workloads add up.
   const ofWorkload = talliesOf.map(() => 0);
   let ofShared = Math.sign(limits.length - counts[FAULT.missedLimits]);
   for (const tally of new Set(talliesOf.flat())) {

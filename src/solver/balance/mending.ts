@@ -14,7 +14,7 @@ import { TargetClasses } from './target-classes.ts';
 /** For one move: the full nodes on which room is made, the replicas that leave each, and the failed tests of the end state. */
 const MOST = { fullNodes: 6, evictions: 4, refusals: 8 };
 
-export class Mending {
+export class Rebalancing {
   readonly draft: ScheduleState;
   readonly faults: Faults;
   readonly ties: Ties;
@@ -63,7 +63,7 @@ export class Mending {
   }
 
   /**
-   * Moves replicas while that mends a fault, and then cancels or replaces each move of the workload if that is better.
+   * Moves replicas while that removes a fault, and then cancels or replaces each move of the workload if that is better.
    * It pauses after each.
    */
   *spread(workload: number): Generator<void> {
@@ -155,7 +155,7 @@ export class Mending {
   /**
    * The moves of these groups of one workload, by the faults that they leave. Among equals, a move from a fuller node
    * to an emptier one comes first. Nodes that the objective cannot tell apart are evaluated once.
-   * @param most −1 for the moves that mend a fault, and 0 for all that do no harm
+   * @param most −1 for the moves that remove a fault, and 0 for all that do no harm
    */
   *#ranked(groups: readonly number[], most: -1 | 0): Generator<[group: number, target: number]> {
     if (groups.length === 0) return;

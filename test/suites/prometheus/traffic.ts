@@ -1,7 +1,7 @@
 /** Traffic and response times whose truth is known. Each case is a cluster of its own in one store. */
 import { writeFileSync } from 'node:fs';
 import { responseTime } from '../../../client/cluster/response-times.ts';
-import { seen } from '../../../client/cluster/source.ts';
+import { loadCluster } from '../../../client/cluster/source.ts';
 import { deployment, list, node } from '../../unit/kubernetes/objects.ts';
 import { imitateGoogle } from './relay.ts';
 
@@ -118,7 +118,7 @@ export async function checkTraffic(prometheus: string, objects: string): Promise
   const reads = async (cluster: string, truth: Record<string, number>, warning = /^$/, flags = {}) => {
     const said: string[] = [];
     const values = { objects, prometheus, 'usage-selector': `cluster="${cluster}"`, ...flags };
-    const { calls = [] } = (await seen(values, {}, (text) => said.push(text))).snapshot;
+    const { calls = [] } = (await loadCluster(values, {}, (text) => said.push(text))).snapshot;
     const isRight =
       warning.test(said.join('\n')) &&
       calls.length === Object.keys(truth).length &&

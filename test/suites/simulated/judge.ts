@@ -1,6 +1,6 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { collect } from '../../../client/cluster/collect.ts';
-import { read } from '../../../client/cluster/state.ts';
+import { convertObjects } from '../../../client/cluster/state.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import { appOf, isUnschedulable, isUp, MINUTE, nameOf } from './cluster.ts';
 import { DAY, HOUR } from './events.ts';
@@ -64,7 +64,7 @@ export class Judge {
   /** Asks the solver whether 5 % can be saved around what is broken, with room for the peaks so far. */
   async lookForSaving(hasAutoscaler: boolean, workLimit: number): Promise<void> {
     const { store, apps, refusing, nodes } = this.#cluster;
-    const { snapshot } = read(await collect(store.kube), {}, 'the model');
+    const { snapshot } = convertObjects(await collect(store.kube), {}, 'the model');
     const appNamed = (name: string) => apps.get(name.split('.')[0]);
     const isScaled = snapshot.workloads.some(({ name }) => appNamed(name)?.maxReplicas);
     const plan = await embedded.plan({

@@ -7,7 +7,7 @@ import { keepPseudonyms, Pseudonyms, revealed } from '../../../client/anonymous/
 import { anonymized } from '../../../client/anonymous/snapshot.ts';
 import { collectedFrom } from '../../../client/cluster/collect.ts';
 import { pricesFrom } from '../../../client/cluster/prices.ts';
-import { read } from '../../../client/cluster/state.ts';
+import { convertObjects } from '../../../client/cluster/state.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import type { RequestBody } from '../../../client/planner/types.ts';
 import { run } from '../../../client/run.ts';
@@ -20,7 +20,7 @@ vi.stubEnv('RESTOW_NAMES', join(folder, 'names.json'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const example = join(import.meta.dirname, '../../../examples/cluster');
-const { snapshot } = read(
+const { snapshot } = convertObjects(
   collectedFrom(JSON.parse(readFileSync(join(example, 'objects.json'), 'utf8')).items),
   pricesFrom(join(example, 'prices.json')),
   'the example',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { collectedFrom } from '../../../client/cluster/collect.ts';
-import { type ClusterState, read } from '../../../client/cluster/state.ts';
+import { type ClusterState, convertObjects } from '../../../client/cluster/state.ts';
 import { blockingBudgets } from '../../../client/doctor/budgets.ts';
 import { diagnose } from '../../../client/doctor/diagnose.ts';
 import type { Finding } from '../../../client/doctor/finding.ts';
@@ -28,7 +28,7 @@ const PRICE = { annotations: { 'restow.dev/price-per-hour': '0.1' } };
 const NODES = [node('n1', {}, PRICE), node('n2', {}, PRICE)];
 
 function cluster(...objects: Json[]): ClusterState {
-  return read(collectedFrom([...NODES, ...objects]), {}, 'the test');
+  return convertObjects(collectedFrom([...NODES, ...objects]), {}, 'the test');
 }
 
 const budget = (name: string, spec: Json): Json => ({

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { networkOfRun } from '../../../client/cluster/network.ts';
-import { seen } from '../../../client/cluster/source.ts';
+import { loadCluster } from '../../../client/cluster/source.ts';
 import { withNetwork } from '../../../src/network/with-network.ts';
 import { deployment, node } from '../kubernetes/objects.ts';
 
@@ -80,7 +80,11 @@ afterAll(() => {
 });
 
 async function snapshotWith(flags: Record<string, string>) {
-  const { snapshot } = await seen({ objects: file('objects.json', { items }), ...flags }, {}, () => {});
+  const { snapshot } = await loadCluster(
+    { objects: file('objects.json', { items }), ...flags },
+    {},
+    () => {},
+  );
   return { ...snapshot, prices: snapshot.nodes.map(({ pricePerHour }) => pricePerHour) };
 }
 
@@ -126,7 +130,7 @@ test('stated calls and amendments keep the measured ones, and an empty list drop
       prometheus: url,
       network: file('network.json', network),
     };
-    const { snapshot } = await seen(flags, {}, (text) => said.push(text));
+    const { snapshot } = await loadCluster(flags, {}, (text) => said.push(text));
     return [snapshot.calls, said.filter((text) => text.includes('"calls"'))];
   };
   expect(await read({ calls: [back, limit] })).toEqual([[{ ...limit, stress: '100' }, back], []]);

@@ -6,12 +6,12 @@ import { openKept } from '../packing/open-close.ts';
 import { Packing } from '../packing/packing.ts';
 import { replicasOf } from '../packing/replicas.ts';
 import { guidingAlpha, type State } from '../state.ts';
-import { Mending } from './mending.ts';
+import { ReserveRepair } from './mending.ts';
 import { Swaps } from './swaps.ts';
 
 /** Of each level of the annealing. */
 const STEPS_PER_OVERLOAD = 100;
-/** Swaps that may mend the reserve before its room is gathered again. */
+/** Swaps that may repair the reserve before its room is gathered again. */
 const PATIENCE = 200;
 /** In moves: what it is worth to take one mean replica off a node that holds the reserve's room. */
 const PULL = 1.2;
@@ -22,7 +22,7 @@ export class Adjustment {
   readonly packing: Packing;
   readonly #earlier: Int32Array;
   readonly #swaps: Swaps;
-  #mending: Mending | undefined;
+  #repair: ReserveRepair | undefined;
 
   constructor(problem: Problem, { random }: State, schedule: Schedule, slots: number) {
     const options = {
@@ -52,19 +52,19 @@ export class Adjustment {
   }
 
   /**
-   * Mends the reserve on the open nodes. Pods that come and go scatter its room, so after each failure that is gathered
+   * Repairs the reserve on the open nodes. Pods that come and go scatter its room, so after each failure that is gathered
    * on the emptiest node of each location. @returns whether every scenario then succeeds
    */
   *secure(gatherings: number): Task<boolean> {
     const { packing } = this;
     const { problem, replicas, open, hosted } = packing;
     if (!hasReserve(problem)) return true;
-    this.#mending ??= new Mending(problem, packing, this.#swaps);
+    this.#repair ??= new ReserveRepair(problem, packing, this.#swaps);
     for (let left = gatherings; ; left--) {
-      this.#mending.reset();
-      const isMended = yield* this.#mending.mend(PATIENCE);
-      yield this.#mending.takeWork();
-      if (isMended || left === 0) return isMended;
+      this.#repair.reset();
+      const isRepaired = yield* this.#repair.run(PATIENCE);
+      yield this.#repair.takeWork();
+      if (isRepaired || left === 0) return isRepaired;
       const pull = new Float64Array(problem.nodes);
       const emptiest = open.members.filter((node) => hosted[node] > 0);
       emptiest.sort((a, b) => packing.roomOn(b) - packing.roomOn(a) || a - b);

@@ -1,4 +1,4 @@
-/** One try of an exchange of nodes: packs the replicas onto the new fleet, and mends its reserve. */
+/** One try of an exchange of nodes: packs the replicas onto the new fleet, and repairs its reserve. */
 import type { ReservedProblem } from '../../reserve/scenarios.ts';
 import type { Task } from '../../task.ts';
 import { changeNodes, sendHome } from '../packing/open-close.ts';
@@ -11,7 +11,7 @@ import { type NodeExchange, type Part, repackedCount } from './exchange-draws.ts
 import type { NodeSet } from './fleets.ts';
 import { gather } from './gathering.ts';
 import { LossEstimate } from './loss-estimate.ts';
-import { Mending, PROMISING_MOVE_COST } from './mending.ts';
+import { PROMISING_MOVE_COST, ReserveRepair } from './mending.ts';
 import { Swaps } from './swaps.ts';
 
 /** In a `hopeless` try, the replicas or their reserve were far from fitting, so that more patience would not help. */
@@ -34,12 +34,12 @@ export function* tryExchange(
   const { count, home } = packing.replicas;
   const patience =
     (TRIAL.patience.base + TRIAL.patience.perReplica * count) * (1 + Math.min(TRIAL.mostGrowth, tries));
-  const mending = new Mending(problem, packing, swaps);
-  mending.reset(exchange.closed.length > 0 ? PROMISING_MOVE_COST : undefined);
-  const isMended = yield* within(Math.min(TRIAL.mostWork, worth * chanceAt(cover)), mending.mend(patience));
-  if (isMended) yield* mending.restore(home);
-  const isSafe = isMended && (yield* within(TRIAL.mostWork, mending.harden(state.best, value, patience)));
-  yield mending.takeWork();
+  const repair = new ReserveRepair(problem, packing, swaps);
+  repair.reset(exchange.closed.length > 0 ? PROMISING_MOVE_COST : undefined);
+  const isRepaired = yield* within(Math.min(TRIAL.mostWork, worth * chanceAt(cover)), repair.run(patience));
+  if (isRepaired) yield* repair.restore(home);
+  const isSafe = isRepaired && (yield* within(TRIAL.mostWork, repair.harden(state.best, value, patience)));
+  yield repair.takeWork();
   if (!isSafe) return cover < TRIAL.cover.doubtful ? 'hopeless' : 'failed';
   const { schedule, stuck } = yield* orderMoves(packing);
   if (stuck.length === 0) yield* offer(problem, state, schedule);
@@ -77,7 +77,7 @@ function nodesToRepack(packing: Packing, part: Part): NodeSet {
   return nodes.filter((node) => overloaded.has(node) || random.below(nodes.length) < count);
 }
 
-/** The chance that swaps mend the reserve of a packing with this least cover. */
+/** The chance that swaps repair the reserve of a packing with this least cover. */
 function chanceAt(cover: number): number {
   const { hopeless, certain, leastChance } = TRIAL.cover;
   const hope = Math.max(0, (cover - hopeless) / (certain - hopeless));

@@ -1,7 +1,7 @@
 import { Ledger } from '../../../../client/agent/ledger.ts';
 import { validatePlan } from '../../../../client/agent/validate-plan.ts';
 import { Kube } from '../../../../client/cluster/kube.ts';
-import { seen } from '../../../../client/cluster/source.ts';
+import { loadCluster } from '../../../../client/cluster/source.ts';
 import { embedded } from '../../../../client/planner/embedded.ts';
 import { freePort } from '../../../../scripts/dev-server.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
@@ -67,7 +67,7 @@ export async function testExtender(cases: Cases): Promise<void> {
     });
 
     await cases.run('50 pods that are made at once land exactly as planned', async () => {
-      const now = await seen({ kubeconfig: cluster.kubeconfig });
+      const now = await loadCluster({ kubeconfig: cluster.kubeconfig });
       const options = { strategy: 'target', target: TARGET };
       const plan = await embedded.plan({ snapshot: now.snapshot, options });
       const judged = validatePlan(plan, now, { policy: { namespaces: ['*'] }, prices: {}, runPolicy: {} }, 0);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { seen } from '../../../../client/cluster/source.ts';
+import { loadCluster } from '../../../../client/cluster/source.ts';
 import { WEB } from '../runs/web.ts';
 import type { ClusterOptions } from '../start.ts';
 import { OPERATOR } from './operator.ts';
@@ -123,7 +123,10 @@ export const OWNERS: readonly Scenario[] = [
       await user.onA(() => user.api.post(DEFAULT_PODS, { metadata, spec: { containers } }));
       assert.equal((await user.plan('--allow-recreate')).objective.moves, 0);
       const dump = join(user.cluster.folder, 'snapshot.json');
-      writeFileSync(dump, JSON.stringify((await seen({ kubeconfig: user.cluster.kubeconfig })).snapshot));
+      writeFileSync(
+        dump,
+        JSON.stringify((await loadCluster({ kubeconfig: user.cluster.kubeconfig })).snapshot),
+      );
       await user.plan('--allow-recreate', dump);
       const ended = await user.apply();
       assertExit(ended, 1, /cannot move pods owned by example.com\/v1 Fleet/);

@@ -60,7 +60,7 @@ function* gates(history: History, drawn: Drawn): Iterable<Finding> {
         .after(closed)
         .all('placed')
         .some(({ app, node, isSteered }) => app === begin.app && !isSteered && underWay.nodes.includes(node));
-      const mends =
+      const restores =
         past.has('split') &&
         statedCalls(drawn).some((i) => CALLS[i].includes(begin.app)) &&
         begin.at - closed.at < 60 * MINUTE;
@@ -69,7 +69,7 @@ function* gates(history: History, drawn: Drawn): Iterable<Finding> {
         {
           evictionRound: by === 'evict-rest' && closed.at === begin.at,
           arrival: hasArrived,
-          overtime: by === 'agent' && gate === 'window' && mends,
+          overtime: by === 'agent' && gate === 'window' && restores,
           rollback: by !== 'agent' && past.isBack && gate !== 'pause',
         },
       ];

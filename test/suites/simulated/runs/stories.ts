@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { agentConfig } from '../../../../client/agent/config.ts';
 import { Orders } from '../../../../client/agent/orders.ts';
-import { seen } from '../../../../client/cluster/source.ts';
+import { loadCluster } from '../../../../client/cluster/source.ts';
 import { abort } from '../../../../client/commands/abort.ts';
 import type { Command } from '../../../../client/commands/command.ts';
 import { drain } from '../../../../client/commands/drain.ts';
@@ -192,7 +192,7 @@ export const ENDINGS: readonly Story[] = [
     );
     const run: Command['run'] = async (_, terminal) => {
       const orders = new Orders(kube, { kubeconfig }, config, undefined, terminal);
-      const state = await seen({ kubeconfig });
+      const state = await loadCluster({ kubeconfig });
       await orders.start(
         { plan, request: { snapshot: state.snapshot, options: {} }, movesPerDay: 100 },
         state,

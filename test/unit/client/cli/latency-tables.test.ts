@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { agentConfig } from '../../../../client/agent/config.ts';
 import { withStandingNetwork } from '../../../../client/agent/stated-network.ts';
-import { seen } from '../../../../client/cluster/source.ts';
+import { loadCluster } from '../../../../client/cluster/source.ts';
 import { runOf } from '../../../../client/commands/plan-rules.ts';
 import { latencyTable } from '../../../../src/model/network/latency-table.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
@@ -15,7 +15,11 @@ const ASSUMED = /assumed to be a round trip of 2 ms/;
 
 async function joined(network: unknown, objects = dump, flags = {}): Promise<Snapshot> {
   return (
-    await seen({ objects, ...(network !== undefined && { network: file(network) }), ...flags }, {}, () => {})
+    await loadCluster(
+      { objects, ...(network !== undefined && { network: file(network) }), ...flags },
+      {},
+      () => {},
+    )
   ).snapshot;
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ApiError } from '../../../../client/cluster/api-error.ts';
 import { collect } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/state.ts';
+import { convertObjects } from '../../../../client/cluster/state.ts';
 import { refusedWrites, tryMoves } from '../../../../client/doctor/refused-writes.ts';
 import { approve } from '../../../../client/execute/journal/approval.ts';
 import { runSpecOf } from '../../../../client/execute/plan/run-spec.ts';
@@ -33,7 +33,7 @@ async function checked(failing: RegExp, error = DENIED, options = {}) {
   const store = new MemoryKube(
     ...[...nodes, ...deployment('web', ['a']), ...deployment('api', ['b'])].map(identified),
   );
-  const state = read(await collect(store.kube), {}, 'the test');
+  const state = convertObjects(await collect(store.kube), {}, 'the test');
   const plan = await embedded.plan({ snapshot: state.snapshot, options: {} });
   const runSpec = { ...runSpecOf(plan, state.snapshot, {}), approval: approve(plan, state.snapshot) };
   const before = store.changes;

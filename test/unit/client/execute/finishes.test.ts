@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { collectedFrom } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/state.ts';
+import { convertObjects } from '../../../../client/cluster/state.ts';
 import { approve } from '../../../../client/execute/journal/approval.ts';
 import { batchesOf } from '../../../../client/execute/plan/batches.ts';
 import { repair } from '../../../../client/execute/plan/repair.ts';
@@ -78,7 +78,7 @@ function observe({ nodes, apps }: ReturnType<typeof draw>) {
       ),
     ]),
   ];
-  return read(collectedFrom(objects), {}, 'the test');
+  return convertObjects(collectedFrom(objects), {}, 'the test');
 }
 
 /** Applies the plan batch by batch, from the journal's fields alone, as a resumed run would. @returns the number of batches */

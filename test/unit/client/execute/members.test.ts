@@ -2,7 +2,7 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { expect, test } from 'vitest';
 import { collect } from '../../../../client/cluster/collect.ts';
 import { Mirror } from '../../../../client/cluster/mirror.ts';
-import { read } from '../../../../client/cluster/state.ts';
+import { convertObjects } from '../../../../client/cluster/state.ts';
 import type { BatchContext } from '../../../../client/execute/context/context.ts';
 import { nextSteps } from '../../../../client/execute/decide/next-steps.ts';
 import type { Group } from '../../../../client/execute/groups/group.ts';
@@ -115,7 +115,7 @@ async function clusterWith(first: object, web = {}) {
     ...deployment('web', ['d'], { labels: { 'pod-template-hash': '1' }, ...web }),
     budget('db', { selector: { matchLabels: { app: 'db' } }, maxUnavailable: 1 }),
   );
-  return read(await collect(kube), {}, 'the cluster');
+  return convertObjects(await collect(kube), {}, 'the cluster');
 }
 
 test('by default, the next member waits a minute, and other moves overtake it', async () => {

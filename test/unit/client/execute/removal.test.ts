@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { closeNodes } from '../../../../client/agent/jobs.ts';
 import type { RunPolicy } from '../../../../client/between/run-policy.ts';
 import { collect } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/state.ts';
+import { convertObjects } from '../../../../client/cluster/state.ts';
 import type { RunContext } from '../../../../client/execute/context/context.ts';
 import { endRun, savingSoFar } from '../../../../client/execute/end-run.ts';
 import { finish } from '../../../../client/execute/finish.ts';
@@ -74,7 +74,7 @@ test.each([
   [['a', 'b'], /minimum size\n.*nodegroup=scaled: lower its minimum from 1 to 0/],
 ])('apply refuses to empty %j before its first write', async (drain, expected) => {
   const store = new MemoryKube(...NODES, status('eks-scaled-1a\n  health: {minSize: 1}'));
-  const state = read(await collect(store.kube), {}, 'the cluster');
+  const state = convertObjects(await collect(store.kube), {}, 'the cluster');
   await expect(
     preflight(store.kube, state, runSpec({ emptied: AUTOSCALER }, drain), undefined),
   ).rejects.toThrow(expected);
@@ -374,7 +374,7 @@ test("nodes are closed for their Jobs only within their NodePool's budget", asyn
     spec: { disruption: { budgets: [{ nodes: '1' }] } },
   };
   const store = new MemoryKube(pool, ...[...'ab'].map((name) => node(name, {}, { labels })));
-  const state = read(await collect(store.kube), {}, 'the cluster');
+  const state = convertObjects(await collect(store.kube), {}, 'the cluster');
   const request = { snapshot: state.snapshot, options: { budgets: { nodesPerSlot: 2 } } };
   const budgets = await PoolBudgets.read(store.kube, store.all('nodes'));
   await closeNodes(store.kube, [...'ab'], state, request, { budgets, until: Date.now() + MINUTE });

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { validatePlan } from '../../../../client/agent/validate-plan.ts';
 import { collectedFrom } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/state.ts';
+import { convertObjects } from '../../../../client/cluster/state.ts';
 import { type Approval, approve } from '../../../../client/execute/journal/approval.ts';
 import { batchesOf } from '../../../../client/execute/plan/batches.ts';
 import { repair } from '../../../../client/execute/plan/repair.ts';
@@ -19,7 +19,7 @@ const priced = (name: string, price: string) =>
   node(name, {}, { annotations: { 'restow.dev/price-per-hour': price } });
 const NODES = [priced('a', '10'), priced('b', '1'), priced('spare', '2')];
 const WEB = deployment('web', ['a', 'a']);
-const cluster = (objects: Json[]) => read(collectedFrom([...NODES, ...objects]), {}, 'the test');
+const cluster = (objects: Json[]) => convertObjects(collectedFrom([...NODES, ...objects]), {}, 'the test');
 const plan = await embedded.plan({
   snapshot: cluster(WEB).snapshot,
   options: { allowRecreate: true, workLimit: 200_000 },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { collectedFrom } from '../../../../client/cluster/collect.ts';
-import { read } from '../../../../client/cluster/state.ts';
+import { convertObjects } from '../../../../client/cluster/state.ts';
 import { approve } from '../../../../client/execute/journal/approval.ts';
 import { repair } from '../../../../client/execute/plan/repair.ts';
 import { repairInputOf } from '../../../../client/execute/plan/repair-input.ts';
@@ -20,7 +20,7 @@ const priced = (name: string, price: string, zone = 'one') =>
       labels: { 'topology.kubernetes.io/zone': zone },
     },
   );
-const cluster = (objects: Json[]) => read(collectedFrom(objects), {}, 'the test');
+const cluster = (objects: Json[]) => convertObjects(collectedFrom(objects), {}, 'the test');
 
 /** Plans `before`, and continues on `after` with the first move done. */
 async function halfway(before: Json[], after: (first: string) => Json[]) {
