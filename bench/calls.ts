@@ -4,9 +4,9 @@ import { type Options, resolveOptions } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
 import { scorePlaces } from '../src/model/score-places.ts';
 import type { Snapshot } from '../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../src/solver/core/highs.ts';
+import { sum } from '../src/solver/core/sum.ts';
 import { solve } from '../src/solver/solve.ts';
-import { sum } from '../src/solver/sum.ts';
 import { regions } from '../test/generate/regions.ts';
 
 const SEEDS = 4;

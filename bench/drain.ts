@@ -2,14 +2,14 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import { loadCluster } from '../client/cluster/source.ts';
+import { readRequest } from '../client/commands/plan/request.ts';
 import { drainRequest, planDrain } from '../client/drain/plan.ts';
 import { refusalOf } from '../client/drain/refusal.ts';
 import { occupies } from '../client/execute/nodes/retention.ts';
 import type { DrainPolicy } from '../client/execute/objects/drain-policy.ts';
 import { controllerOf, isReady, nameOf } from '../client/execute/objects/pods.ts';
-import { readRequest } from '../client/planning/request.ts';
 import { TERMINAL } from '../client/terminal/terminal.ts';
-import { movesOf } from '../src/rules/slot-check.ts';
+import { movesOf } from '../src/later-checks/slot-check.ts';
 
 const POLICIES: Record<string, DrainPolicy> = {
   restow: {},

@@ -3,7 +3,7 @@ import { oneOf, readFlags } from '../client/terminal/flags.ts';
 import { nodesToRemove } from '../src/model/plan/removable.ts';
 import type { Plan } from '../src/model/plan.ts';
 import type { Snapshot, Workload } from '../src/model/snapshot.ts';
-import { sum } from '../src/solver/sum.ts';
+import { sum } from '../src/solver/core/sum.ts';
 import { mulberry32 } from '../test/generate/random.ts';
 import { publicApps, withLimits } from './call-offers/public-apps.ts';
 import { measure, median, printRow } from './fleets/measure.ts';

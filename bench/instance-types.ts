@@ -1,10 +1,10 @@
 /** `npm run bench -- instance-types [FILE...]`: holds the built-in instance types against price lists, and names what is stale. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { PriceRow } from '../src/kubernetes/input/settings.ts';
 import { builtInType } from '../src/kubernetes/machines/built-in.ts';
 import { PRICE_LISTS } from '../src/kubernetes/machines/machine-type.ts';
 import { cloudOfType } from '../src/kubernetes/machines/names.ts';
+import type { PriceRow } from '../src/kubernetes/settings.ts';
 import { parseQuantity } from '../src/model/quantity.ts';
 import { parsePrices } from '../src/prices/parse.ts';
 import { OUTSIDE_DATA } from './lib/outside-data.ts';

@@ -6,9 +6,9 @@ import { parseJson } from '../src/model/json-text.ts';
 import { resolveOptions } from '../src/model/options.ts';
 import { readPlanRequest } from '../src/model/read-request.ts';
 import { toProblem } from '../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../src/solver/core/highs.ts';
+import { toPlan } from '../src/solver/plan/to-plan.ts';
 import { search } from '../src/solver/search/index.ts';
-import { toPlan } from '../src/solver/to-plan.ts';
 import { clusterSnapshot } from './lib/cluster-snapshot.ts';
 
 /**

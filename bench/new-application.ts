@@ -1,6 +1,6 @@
 /** `npm run bench -- new-application FIRST_SEED COUNT`: `makeRoom` with calls. bench/results/make-room.md has the method. */
 import type { Snapshot } from '../src/model/snapshot.ts';
-import { sum } from '../src/solver/sum.ts';
+import { sum } from '../src/solver/core/sum.ts';
 import { measure, printRow } from './fleets/measure.ts';
 
 const REGIONS = ['frankfurt', 'amsterdam', 'iowa'];

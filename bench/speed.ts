@@ -10,7 +10,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Options, plan, type Report } from '../client/library.ts';
 import { freePort } from '../scripts/dev-server.ts';
-import { sum } from '../src/solver/sum.ts';
+import { sum } from '../src/solver/core/sum.ts';
 import { drawFleet, fleetSnapshot } from '../test/generate/fleet.ts';
 import { smallCluster } from '../test/generate/small-cluster.ts';
 import { startServeProcess } from '../test/unit/server/serve-process.ts';

@@ -12,7 +12,7 @@ import { runStep } from '../src/jobs/run-step.ts';
 import type { Runner } from '../src/jobs/runner.ts';
 import { canonicalText } from '../src/model/canonical.ts';
 import { createSolver } from '../src/platform/solver.ts';
-import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../src/solver/core/highs.ts';
 import { clearOld } from '../src/store/clear-old.ts';
 import { takeDue } from '../src/store/due-jobs.ts';
 import { databaseBytes } from '../src/store/is-answering.ts';

@@ -15,7 +15,7 @@ if (process.execArgv.includes(HEAP[0])) {
       import('../src/app.ts'),
       import('../src/platform/settings.ts'),
       import('../src/platform/solver.ts'),
-      import('../src/solver/highs.ts'),
+      import('../src/solver/core/highs.ts'),
     ]);
   const idle = async () => undefined;
   const host = { wakeJobs: idle, wakeEvents: idle, log: idle, assets: { fetch }, fetch, now: Date.now };

@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import { ByteBudget, type Bytes, decodeStream, decompressed } from '../src/input/bytes.ts';
 import { ReadError } from '../src/input/read-error.ts';
-import { ObjectSet } from '../src/kubernetes/input/object-set.ts';
-import { SETTINGS } from '../src/kubernetes/input/settings.ts';
+import { ObjectSet } from '../src/kubernetes/objects/object-set.ts';
+import { SETTINGS } from '../src/kubernetes/settings.ts';
 import type { ClusterSnapshot } from '../src/kubernetes/to-snapshot.ts';
 import type { CheckAnswer } from '../src/model/check/answer.ts';
 import { AMOUNT_RULES } from '../src/model/input/amount-rules.ts';

@@ -2,8 +2,8 @@ import { CommanderError, Command as Program } from 'commander';
 import manifest from '../package.json' with { type: 'json' };
 import { contextNames } from './cluster/kube.ts';
 import { type ExitCode, runCommand } from './commands/command.ts';
+import { complete } from './commands/complete.ts';
 import { COMMAND_GROUPS, COMMANDS } from './commands/index.ts';
-import { complete } from './terminal/complete.ts';
 import { sanitized } from './terminal/sanitize.ts';
 import type { Terminal } from './terminal/terminal.ts';
 

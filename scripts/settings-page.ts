@@ -1,5 +1,5 @@
 /** Writes the manual's table of settings from the definitions of the flags. */
-import { PLAN_FLAGS } from '../client/planning/arguments.ts';
+import { PLAN_FLAGS } from '../client/commands/plan/arguments.ts';
 import type { Flag } from '../client/terminal/flags.ts';
 import { SettingsFile } from '../src/planning/settings/definition.ts';
 import { type OptionFlag, settingName } from '../src/planning/settings/flags.ts';

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { money } from '../src/model/decimal.ts';
 import type { Plan } from '../src/model/plan.ts';
-import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../src/solver/core/highs.ts';
 import { solve } from '../src/solver/solve.ts';
 import { allFeatures, type Request } from '../test/generate/all-features.ts';
 import { largerSnapshot } from '../test/generate/larger-snapshot.ts';

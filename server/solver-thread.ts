@@ -2,7 +2,7 @@
 import { deserialize, serialize } from 'node:v8';
 import { parentPort } from 'node:worker_threads';
 import { createSolver, type Solver } from '../src/platform/solver.ts';
-import { createEngine } from '../src/solver/highs.ts';
+import { createEngine } from '../src/solver/core/highs.ts';
 import { loadHighs } from './highs.ts';
 
 const solver = createSolver(createEngine(loadHighs));

@@ -3,7 +3,7 @@ import { type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { parseAmount } from '../../src/model/score.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import type { Engine } from '../../src/solver/highs.ts';
+import type { Engine } from '../../src/solver/core/highs.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { solveCold } from '../../test/unit/solver/cold-start.ts';
 

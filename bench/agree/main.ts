@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { type Answered, COMPARED, compareStrategies } from './compare.ts';
 import { agreeOnPlacement } from './placement.ts';
 import { question } from './requests.ts';

@@ -1,5 +1,5 @@
 import type { Plan } from '../../src/model/plan.ts';
-import type { Engine } from '../../src/solver/highs.ts';
+import type { Engine } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { locatedRequest } from '../../test/generate/located.ts';

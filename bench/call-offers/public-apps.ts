@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Call, Snapshot, Workload } from '../../src/model/snapshot.ts';
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { OUTSIDE_DATA, requireData } from '../lib/outside-data.ts';
 
 interface App {

@@ -1,6 +1,6 @@
 import type { Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { GIVEN, type Parameters } from './parameters.ts';

@@ -1,5 +1,5 @@
 /** Draws an EKS cluster in three zones, with common charts and made-up applications. */
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import type { Random } from '../../src/workloads/random.ts';
 import { linearRandom } from '../lib/linear-random.ts';
 import { ADDONS, type App, app, DATABASES, UNTIDY } from './apps.ts';

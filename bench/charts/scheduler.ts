@@ -1,5 +1,5 @@
 /** A model of kube-scheduler: its filters, and its scores for free room, balance, spread and preferred anti-affinity. */
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { type App, SIDECAR } from './apps.ts';
 
 export interface Host {

@@ -1,8 +1,8 @@
 import { resolveOptions } from '../../src/model/options.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
+import { evaluate } from '../../src/solver/costs/levels.ts';
 import { heuristicSchedule } from '../../src/solver/heuristic/heuristic.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
-import { evaluate } from '../../src/solver/levels.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { largeSnapshot } from './large-snapshot.ts';
 import { leastMilliseconds, type Row } from './row.ts';

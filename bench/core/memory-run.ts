@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseJson } from '../../src/model/json-text.ts';
 import { readPlanRequest } from '../../src/model/read-request.ts';
-import { createEngine, type HighsModule, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, type HighsModule, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { clusterSnapshot } from '../lib/cluster-snapshot.ts';
 import { largeSnapshot } from './large-snapshot.ts';

@@ -3,7 +3,7 @@ import { formatMoney } from '../../src/model/decimal.ts';
 import { type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
 import type { Problem } from '../../src/model/problem.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import type { Answer, Answers } from '../lib/others/ask.ts';

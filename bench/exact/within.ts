@@ -1,11 +1,11 @@
 import { checkPlan } from '../../src/model/check/index.ts';
 import { type Options, resolveOptions } from '../../src/model/options.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
+import type { Strategy } from '../../src/solver/core/strategy.ts';
 import { exact } from '../../src/solver/exact/exact.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
-import { runStrategy } from '../../src/solver/run-strategy.ts';
-import type { Strategy } from '../../src/solver/strategy.ts';
-import { toPlan } from '../../src/solver/to-plan.ts';
+import { toPlan } from '../../src/solver/plan/to-plan.ts';
+import { runStrategy } from '../../src/solver/run/run-strategy.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import type { Instance } from './instance.ts';
 import type { Solved } from './solved.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { runClient } from '../../test/suites/cluster/client.ts';

@@ -1,7 +1,7 @@
 import type { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { type OnProgress, solve } from '../../src/solver/solve.ts';
 import {
   catalogOf,

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { WORKER_LIMITS } from '../../src/platform/settings.ts';
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { fleetSnapshot } from '../../test/generate/fleet.ts';
 import { afterOutage, everyTenthNode, grownFleet, withHub, withTeams } from '../../test/generate/grown.ts';
 import { deployment, node } from '../../test/unit/kubernetes/objects.ts';

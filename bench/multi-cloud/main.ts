@@ -13,7 +13,7 @@ import { isDeepStrictEqual, parseArgs } from 'node:util';
 import * as restow from '../../client/library.ts';
 import { defaultAlpha } from '../../src/model/options.ts';
 import { ZONE } from '../../src/model/scheduling/pod-selection.ts';
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { multiCloud } from '../../test/generate/multi-cloud.ts';
 import { median, printRow, stopwatch } from '../fleets/measure.ts';
 import { python } from '../lib/others/venv.ts';

@@ -6,7 +6,7 @@ import { textTable } from '../../client/terminal/text-table.ts';
 import type { Options } from '../../src/model/options.ts';
 import { countReplicas } from '../../src/model/snapshot/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { missingData } from '../lib/outside-data.ts';
 import { largeNetwork } from './large.ts';

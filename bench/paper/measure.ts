@@ -6,7 +6,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 import type { Violation } from '../../src/model/violation.ts';
 import { replicasToRoll } from '../../src/solver/baselines/rolling-update.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { breakableCalls } from './configurations.ts';

@@ -11,7 +11,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import * as restow from '../../client/library.ts';
 import type { Options } from '../../src/model/options.ts';
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { besideDearPools } from '../../test/generate/dear-pools.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../test/generate/fleet.ts';
 import { multiCloud } from '../../test/generate/multi-cloud.ts';

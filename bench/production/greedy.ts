@@ -3,7 +3,7 @@
  * fit on the fullest machine that stays.
  */
 import type { Move } from '../../src/model/plan.ts';
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import type { Machine, Service, Trace } from './trace.ts';
 
 interface App {

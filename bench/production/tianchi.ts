@@ -1,5 +1,5 @@
 /** Set B of Alibaba's 2018 scheduling contest, in its initial placement. */
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { rowsOf } from './files.ts';
 import {
   amountsOf,

@@ -3,7 +3,7 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_POLICY } from '../../client/agent/config.ts';
-import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
+import { parseDuration } from '../../src/kubernetes/input/duration.ts';
 import { random } from '../../test/generate/random.ts';
 import { runContainer } from '../../test/suites/cluster/agent/chart.ts';
 import { TYPE_LABEL } from '../../test/suites/cluster/karpenter.ts';

@@ -1,5 +1,5 @@
 /** Draws clusters, with the prices that their users give to Restow and the prices that they pay. */
-import type { PriceRow } from '../../src/kubernetes/input/settings.ts';
+import type { PriceRow } from '../../src/kubernetes/settings.ts';
 import type { Settings } from '../../src/planning/prepare.ts';
 import { type Random, random } from '../../test/generate/random.ts';
 import { is, nodePool, POOL, requesting, TYPE, ZONE } from '../../test/unit/kubernetes/machines.ts';

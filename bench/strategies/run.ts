@@ -16,12 +16,14 @@ export interface Measured {
 const [root, mode, seconds] = process.argv.slice(2);
 const load = (path: string) => import(resolve(root, path));
 const { input, options } = JSON.parse(readFileSync(0, 'utf8'));
-const { createEngine, loadHighsNode } = await load('src/solver/highs.ts');
+const { createEngine, loadHighsNode } = await load('src/solver/core/highs.ts');
 const { solve } = await load('src/solver/solve.ts');
 const { solveStep } = await load('src/solver/solve-step.ts');
 const { explain } = await load('src/reasons/explain.ts');
 const jobSettings =
-  mode === 'job' ? await Promise.all(['src/jobs/next-step.ts', 'src/solver/run-strategy.ts'].map(load)) : [];
+  mode === 'job'
+    ? await Promise.all(['src/jobs/next-step.ts', 'src/solver/run/run-strategy.ts'].map(load))
+    : [];
 const library = input.items && (await load('client/library.ts'));
 
 const start = process.threadCpuUsage();

@@ -4,10 +4,10 @@ import type { Kube } from '../cluster/kube.ts';
 import { prepareLive } from '../cluster/live.ts';
 import { pricesOf } from '../cluster/prices.ts';
 import type { ClusterState } from '../cluster/state.ts';
-import { Gatekeeper } from '../execute/gate/gatekeeper.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
 import { listServices } from '../execute/objects/services.ts';
 import { NEEDS_DRY_RUN, type Unsupported, unsupported, unsupportedIn } from '../execute/plan/capabilities.ts';
+import { Gatekeeper } from '../execute/scheduling-gate/gatekeeper.ts';
 import type { AgentConfig } from './config.ts';
 import { type Policy, withPolicy } from './policy.ts';
 

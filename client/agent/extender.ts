@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { type ExtenderArgs, hasNode, identify } from '../../src/kubernetes/extender.ts';
-import { MOVE } from '../../src/kubernetes/pins/annotations.ts';
-import { isLive } from '../../src/kubernetes/pods/live.ts';
+import { MOVE } from '../../src/kubernetes/input/annotations.ts';
+import { isLive } from '../../src/kubernetes/objects/live.ts';
 import { byName } from '../../src/model/snapshot/placement.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { controllerOf, uidOf } from '../execute/objects/pods.ts';

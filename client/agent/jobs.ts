@@ -1,11 +1,11 @@
 /** Lets Jobs end on the nodes that the agent wants to remove. */
 
+import { podKey } from '../../src/later-checks/pod-key.ts';
 import type { PlanRequest } from '../../src/model/read-request.ts';
 import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { someOf } from '../../src/model/values/prose.ts';
 import { countOfShare } from '../../src/model/values/share.ts';
-import { podKey } from '../../src/rules/pod-key.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { closeNode } from '../execute/nodes/emptied.ts';

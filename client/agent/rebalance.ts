@@ -2,6 +2,9 @@
  * The plans of `policy.rebalance`, and their turn beside consolidation. Consolidation keeps what they gain in zones and
  * latency, by its rules. They in turn spread pods within a zone only if consolidation would then empty no node.
  */
+
+import { missedIn } from '../../src/later-checks/held-limits.ts';
+import { movesOf } from '../../src/later-checks/slot-check.ts';
 import { applyPlan } from '../../src/model/apply-plan.ts';
 import { derived } from '../../src/model/options/inherit.ts';
 import type { Plan } from '../../src/model/plan.ts';
@@ -16,8 +19,6 @@ import {
   withoutRecentMoves,
 } from '../../src/planning/damping.ts';
 import type { Solve, Solved } from '../../src/planning/solve-request.ts';
-import { missedIn } from '../../src/rules/held-limits.ts';
-import { movesOf } from '../../src/rules/slot-check.ts';
 import { withoutNodes } from './budgets.ts';
 import type { Reason } from './reasons.ts';
 

@@ -1,6 +1,6 @@
 /** The plans of `policy.makeRoom`. */
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../src/kubernetes/objects/live.ts';
 import { derived } from '../../src/model/options/inherit.ts';
 import { withRole } from '../../src/model/options/roles.ts';
 import type { Options } from '../../src/model/options.ts';

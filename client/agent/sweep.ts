@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLive } from '../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../src/kubernetes/objects/live.ts';
 import { ApiError, throwUnlessOutdated } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { withoutGate } from '../execute/act/act.ts';
-import { deleteBindings, gateApi, listBindings } from '../execute/gate/gate.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { covers, sweeperElection } from '../execute/journal/sweeper-lease.ts';
 import { isGated, podPath, podsWithoutNode } from '../execute/objects/pods.ts';
+import { deleteBindings, gateApi, listBindings } from '../execute/scheduling-gate/gate.ts';
 
 /**
  * Releases the gated pods of a crashed client. It deletes the bindings first, so that no more pods are gated. Both

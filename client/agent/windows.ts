@@ -3,17 +3,17 @@
 import type { Plan } from '../../src/model/plan.ts';
 import { ownerKey } from '../../src/model/replicas/owners.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { durationText } from '../between/duration-text.ts';
-import { sleepInRun } from '../between/run-gates.ts';
-import type { Window } from '../between/window.ts';
-import { nextClosing, nextOpening, parseWindow } from '../between/window.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { RunContext } from '../execute/context/context.ts';
+import { sleepInRun } from '../execute/gates/run-gates.ts';
 import { approve } from '../execute/journal/approval.ts';
 import type { Progress, RunSpec } from '../execute/journal/records.ts';
 import { brokenLimitsNow } from '../execute/plan/broken-limits.ts';
 import { concernedBy, timeToRejoin } from '../execute/plan/limit-moves.ts';
 import { runSpecOf } from '../execute/plan/run-spec.ts';
+import { durationText } from '../execute/run-policy/duration-text.ts';
+import type { Window } from '../execute/run-policy/window.ts';
+import { nextClosing, nextOpening, parseWindow } from '../execute/run-policy/window.ts';
 import type { AgentConfig } from './config.ts';
 import type { Reason } from './reasons.ts';
 

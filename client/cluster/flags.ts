@@ -1,5 +1,5 @@
 import { SPECIAL_KINDS } from '../../src/kubernetes/machines/machine-type.ts';
-import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/pins/empty-dirs.ts';
+import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/volumes/empty-dirs.ts';
 import { UNPIN_VALUES } from '../../src/model/snapshot/assumptions.ts';
 import { nameList } from '../../src/model/values/name-list.ts';
 import type { Network } from '../../src/network/with-network.ts';

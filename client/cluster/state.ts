@@ -1,5 +1,5 @@
 import type { JsonRecord } from '../../src/input/record.ts';
-import { readNodes } from '../../src/kubernetes/groups/templates.ts';
+import { readNodes } from '../../src/kubernetes/nodes/group-templates.ts';
 import type { ClusterSnapshot, Given } from '../../src/kubernetes/to-snapshot.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { PlanClaim } from '../../src/model/plan.ts';

@@ -10,9 +10,9 @@ import { Journal, newRunId, UNFINISHED_RUN } from '../execute/journal/journal.ts
 import { RunIsBusy } from '../execute/journal/lease.ts';
 import type { ServicePlan } from '../execute/journal/records.ts';
 import { withConfiguredPrices } from '../input/settings-file.ts';
-import { approvedPlan, readServed } from '../served/approved-plan.ts';
-import { serviceFor } from '../served/connect.ts';
-import { ServedRun, UNREPORTED } from '../served/served-run.ts';
+import { approvedPlan, readServed } from '../server-runs/approved-plan.ts';
+import { serviceFor } from '../server-runs/connect.ts';
+import { ServedRun, UNREPORTED } from '../server-runs/served-run.ts';
 import { Failure } from '../terminal/failure.ts';
 import { UsageError } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';

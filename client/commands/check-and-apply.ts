@@ -1,3 +1,5 @@
+import { namespaceOf } from '../../src/later-checks/pod-key.ts';
+import { movesOf, withoutPods } from '../../src/later-checks/slot-check.ts';
 import { whyHypothetical } from '../../src/model/plan/rules.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
@@ -8,9 +10,6 @@ import {
   protectionWarnings,
   unprotectedWorkloads,
 } from '../../src/planning/unprotected.ts';
-import { namespaceOf } from '../../src/rules/pod-key.ts';
-import { movesOf, withoutPods } from '../../src/rules/slot-check.ts';
-import { RUN_POLICY_FLAGS, runPolicyOf } from '../between/run-policy.ts';
 import { withinClaim } from '../claims/covered.ts';
 import type { Terms } from '../claims/service.ts';
 import { throwUnless } from '../cluster/api-error.ts';
@@ -29,7 +28,6 @@ import {
   execute,
   type takeOverJournal,
 } from '../execute/executing.ts';
-import { Gatekeeper } from '../execute/gate/gatekeeper.ts';
 import { type Approval, approvalOf, approve, idleNodes } from '../execute/journal/approval.ts';
 import { Journal, newRunId, type RunSpec, UNFINISHED_RUN } from '../execute/journal/journal.ts';
 import { RunIsBusy } from '../execute/journal/lease.ts';
@@ -42,14 +40,16 @@ import { dryRunText } from '../execute/preflight/dry-run.ts';
 import { type Preflight, preflight, SuccessorsRefused } from '../execute/preflight/preflight.ts';
 import { assertHolds } from '../execute/preflight/recheck.ts';
 import type { Run } from '../execute/run.ts';
+import { RUN_POLICY_FLAGS, runPolicyOf } from '../execute/run-policy/run-policy.ts';
+import { Gatekeeper } from '../execute/scheduling-gate/gatekeeper.ts';
+import { wholeNumber } from '../input/request-arguments.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
-import { SERVICE_FLAGS } from '../served/connect.ts';
+import { SERVICE_FLAGS } from '../server-runs/connect.ts';
 import { commandText, connectionOf } from '../terminal/command-line.ts';
 import { type Caution, difference } from '../terminal/difference.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { FlagValues } from '../terminal/flags.ts';
 import { warner } from '../terminal/layout.ts';
-import { wholeNumber } from '../terminal/request-arguments.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { exclusionAdvice, outlook, shortfallOf } from './apply-outlook.ts';
 import { requireYes } from './consent.ts';

@@ -1,11 +1,16 @@
-import { commandFault } from '../between/command-fault.ts';
-import { commandsOf, type RunPolicyValues, removalCommand, runPolicyOf } from '../between/run-policy.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { requireJournal, takeOverJournal } from '../execute/executing.ts';
 import { approvalOf } from '../execute/journal/approval.ts';
 import type { Journal } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
 import type { Consent } from '../execute/nodes/remove-unused.ts';
+import { commandFault } from '../execute/run-policy/command-fault.ts';
+import {
+  commandsOf,
+  type RunPolicyValues,
+  removalCommand,
+  runPolicyOf,
+} from '../execute/run-policy/run-policy.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 

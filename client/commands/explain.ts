@@ -1,5 +1,5 @@
+import { REASONS_FLAGS } from '../input/request-arguments.ts';
 import { flagHelp } from '../terminal/flags.ts';
-import { REASONS_FLAGS } from '../terminal/request-arguments.ts';
 import type { Command } from './command.ts';
 import { plan } from './plan.ts';
 

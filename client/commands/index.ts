@@ -1,4 +1,3 @@
-import { network } from '../network/command.ts';
 import { abort } from './abort.ts';
 import { agent } from './agent.ts';
 import { apply } from './apply.ts';
@@ -12,6 +11,7 @@ import { drain } from './drain.ts';
 import { explain } from './explain.ts';
 import { firstKey } from './first-key.ts';
 import { install, uninstall } from './install.ts';
+import { network } from './network.ts';
 import { pause } from './pause.ts';
 import { plan } from './plan.ts';
 import { prices } from './prices.ts';

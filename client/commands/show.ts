@@ -10,9 +10,10 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { Report, type SavedReport } from '../../src/planning/report/format.ts';
 import { reportOn } from '../../src/planning/report/report.ts';
 import { upgradeReport } from '../../src/planning/upgrade-report.ts';
-import { revealed } from '../anonymous/pseudonyms.ts';
 import { CLUSTER_FLAGS } from '../cluster/flags.ts';
 import { seenForPlanning } from '../cluster/source.ts';
+import { documentIn, planIn, wholePlan } from '../input/plan-file.ts';
+import { revealed } from '../planner/pseudonyms/pseudonyms.ts';
 import { reportRenderer } from '../report/formats.ts';
 import { comparisonMarkdown, comparisonText } from '../show/comparison-text.ts';
 import { movesOf, planMarkdown, planText } from '../show/plan-text.ts';
@@ -27,7 +28,6 @@ import { adviceSummary, locationTable, planNotes, planSummary, riskLines } from 
 import { moveTable, paragraphs } from '../terminal/plan-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { Command } from './command.ts';
-import { documentIn, planIn, wholePlan } from './plan-file.ts';
 
 const FORMATS = [...FORMAT_NAMES, 'markdown', 'report', 'html', 'patches'];
 

@@ -1,19 +1,19 @@
 import { counted } from '../../src/model/values/counted.ts';
 import { snapshotWarnings } from '../../src/model/warnings/snapshot-warnings.ts';
 import { brokenNodesIn } from '../../src/planning/broken-nodes.ts';
-import { keepPseudonyms } from '../anonymous/pseudonyms.ts';
-import { anonymized } from '../anonymous/snapshot.ts';
 import { CLUSTER_FLAGS } from '../cluster/flags.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 import { seenForPlanning } from '../cluster/source.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { PLANNER_FLAGS } from '../planner/planner.ts';
-import { sayWarnings } from '../planning/request-body.ts';
+import { keepPseudonyms } from '../planner/pseudonyms/pseudonyms.ts';
+import { anonymized } from '../planner/pseudonyms/snapshot.ts';
 import { flagHelp, readFlags, UsageError } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS } from '../terminal/format.ts';
 import { textTable } from '../terminal/text-table.ts';
 import type { Command } from './command.ts';
+import { sayWarnings } from './plan/request-body.ts';
 
 const FLAGS = {
   ...CONFIG_FLAGS,

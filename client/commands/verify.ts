@@ -3,14 +3,14 @@ import { CLUSTER_FLAGS, CLUSTER_HELP } from '../cluster/flags.ts';
 import { loadCluster } from '../cluster/source.ts';
 import { assumedBy } from '../cluster/state.ts';
 import { hasOutstayed } from '../execute/objects/emptied-label.ts';
+import { onePlan, planFrom } from '../input/plan-file.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';
 import { flagHelp, readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
-import { verificationTable } from '../terminal/verification-table.ts';
+import { verificationTable } from '../verify/verification-table.ts';
 import { verify as compare } from '../verify/verify.ts';
 import type { Command } from './command.ts';
-import { onePlan, planFrom } from './plan-file.ts';
 
 const FLAGS = { ...CONFIG_FLAGS, ...CLUSTER_FLAGS, ...OUTPUT_FLAGS } as const;
 

@@ -2,10 +2,10 @@ import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { ClusterState } from '../cluster/state.ts';
-import { gateApi } from '../execute/gate/gate.ts';
 import { listServices } from '../execute/objects/services.ts';
 import { unsupported } from '../execute/plan/capabilities.ts';
 import { DryRun, type Rejection } from '../execute/preflight/dry-run.ts';
+import { gateApi } from '../execute/scheduling-gate/gate.ts';
 import type { Finding } from './finding.ts';
 
 /** Dry-runs the move of one pod of each workload that a plan may move. */

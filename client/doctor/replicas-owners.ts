@@ -1,4 +1,4 @@
-import { type ReplicasOwner, replicasOwner } from '../../src/kubernetes/workloads/replicas-owner.ts';
+import { type ReplicasOwner, replicasOwner } from '../../src/kubernetes/objects/replicas-owner.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { Finding } from './finding.ts';
 

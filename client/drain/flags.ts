@@ -1,5 +1,5 @@
 /** Reads the flags that `restow drain` shares with `kubectl drain`. */
-import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
+import { parseDuration } from '../../src/kubernetes/input/duration.ts';
 import type { Evacuate } from '../../src/model/options/node-choice.ts';
 import { evacuationOf, SELECTOR_PREFIX } from '../../src/planning/settings/node-selection.ts';
 import { UnexpectedText } from '../../src/planning/settings/text.ts';

@@ -1,7 +1,8 @@
 /** Plans the moves of `restow drain`, also where some pods have to wait or be evicted. */
 
 import type { Pod } from 'kubernetes-types/core/v1';
-import { pinCodesOf, TEMPORARY_PINS } from '../../src/kubernetes/pins/reasons.ts';
+import { pinCodesOf, TEMPORARY_PINS } from '../../src/kubernetes/objects/pin-reasons.ts';
+import { afterSlots, movesOf } from '../../src/later-checks/slot-check.ts';
 import { evacuatedNodes } from '../../src/model/options/node-choice.ts';
 import { withoutPlaceholders } from '../../src/model/options/placeholders.ts';
 import type { Plan } from '../../src/model/plan.ts';
@@ -13,7 +14,6 @@ import { heldPods } from '../../src/planning/drain/held-pods.ts';
 import { type Obstacle, obstaclesOf } from '../../src/planning/drain/obstacles.ts';
 import { proposedMoves } from '../../src/planning/drain/partial.ts';
 import { hostedPods, podOfMove, withoutReplicas } from '../../src/planning/drain/pods.ts';
-import { afterSlots, movesOf } from '../../src/rules/slot-check.ts';
 import { type DrainPolicy, hasEmptyDir } from '../execute/objects/drain-policy.ts';
 import { nameOf } from '../execute/objects/pods.ts';
 import { pinReplicas } from '../execute/plan/capabilities.ts';

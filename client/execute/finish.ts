@@ -1,5 +1,4 @@
 import type { RunContext } from './context/context.ts';
-import { deleteAllBindings } from './gate/gate.ts';
 import { approvalOf } from './journal/approval.ts';
 import { CommandLog } from './nodes/command-log.ts';
 import { cordonedBy } from './nodes/cordon.ts';
@@ -9,6 +8,7 @@ import { nodesInUse } from './nodes/retention.ts';
 import { unshield } from './nodes/shield.ts';
 import { keptForStranded } from './nodes/stranded-pods.ts';
 import { hasCalls } from './plan/broken-limits.ts';
+import { deleteAllBindings } from './scheduling-gate/gate.ts';
 import { sayLeftBehind } from './status/left-behind.ts';
 
 /**

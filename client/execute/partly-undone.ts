@@ -1,6 +1,6 @@
 /** An undo cannot take back the moves whose originals are gone. */
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../src/kubernetes/objects/live.ts';
 import { currentObjects } from '../cluster/watch-cache.ts';
 import type { RunContext } from './context/context.ts';
 import type { Stuck } from './groups/errors.ts';

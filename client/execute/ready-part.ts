@@ -1,8 +1,8 @@
 /** Keeps the Ready copies of a batch in which others have failed. */
 
-import { isLive } from '../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../src/kubernetes/objects/live.ts';
+import { podKey } from '../../src/later-checks/pod-key.ts';
 import type { Move } from '../../src/model/plan.ts';
-import { podKey } from '../../src/rules/pod-key.ts';
 import { throwUnlessOutdated } from '../cluster/api-error.ts';
 import { act } from './act/act.ts';
 import type { BatchContext, RunContext } from './context/context.ts';

@@ -12,8 +12,8 @@ import { readSettingsFile } from '../../src/planning/settings/read.ts';
 import { Failure } from '../terminal/failure.ts';
 import { valueFlag } from '../terminal/flags.ts';
 import { errorText } from '../terminal/input-errors.ts';
-import { optionsOf } from '../terminal/request-arguments.ts';
 import { readDocument } from './files.ts';
+import { optionsOf } from './request-arguments.ts';
 
 export const CONFIG_FLAGS = {
   config: valueFlag('FILE', 'prices, catalog, usage and planning settings as YAML; flags override them'),

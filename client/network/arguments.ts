@@ -1,4 +1,4 @@
-import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
+import { parseDuration } from '../../src/kubernetes/input/duration.ts';
 import { type Flags, type FlagValues, readFlags, UsageError } from '../terminal/flags.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { PriceRow } from '../../src/kubernetes/input/settings.ts';
+import type { PriceRow } from '../../src/kubernetes/settings.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
 import { type Machine, type Provider, pages, unanimous } from './provider.ts';
 

@@ -2,11 +2,11 @@
 
 import { z } from 'zod';
 import { decodeStream, decompressed } from '../../src/input/bytes.ts';
-import { PriceRow, type PriceRow as Row } from '../../src/kubernetes/input/settings.ts';
 import { builtInType } from '../../src/kubernetes/machines/built-in.ts';
 import type { Cloud } from '../../src/kubernetes/machines/machine-type.ts';
 import { folded, specialKindOf } from '../../src/kubernetes/machines/names.ts';
 import { AWS_REGIONS } from '../../src/kubernetes/machines/regions.ts';
+import { PriceRow, type PriceRow as Row } from '../../src/kubernetes/settings.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
 import { byName } from '../../src/model/snapshot/placement.ts';
 import { parsePrices } from '../../src/prices/parse.ts';

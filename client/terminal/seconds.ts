@@ -1,4 +1,4 @@
-import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
+import { parseDuration } from '../../src/kubernetes/input/duration.ts';
 import { UsageError } from './flags.ts';
 
 /**

@@ -1,3 +1,4 @@
+import { carriedBy, underRules } from '../../src/later-checks/under-rules.ts';
 import { billFor } from '../../src/model/check/bill.ts';
 import { indexSnapshot } from '../../src/model/check/indexed-snapshot.ts';
 import { limitsMet } from '../../src/model/check/missed-limits.ts';
@@ -15,7 +16,6 @@ import {
 } from '../../src/model/snapshot/placement.ts';
 import { type Node, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { withNetwork } from '../../src/network/with-network.ts';
-import { carriedBy, underRules } from '../../src/rules/under-rules.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 
 /** How the cluster compares with an applied plan. */

@@ -5,7 +5,7 @@ import type { Plan } from '../../src/model/plan.ts';
 import { scorePlaces } from '../../src/model/score-places.ts';
 import { explain } from '../../src/reasons/explain.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { formatJson } from './format.ts';

@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import { KeyLimits } from '../../src/durable/key-limits.ts';
+import { KeyLimits } from '../../src/cloudflare/key-limits.ts';
 import type { Platform } from '../../src/platform/platform.ts';
 import { BEGIN, transaction } from './connection.ts';
 import { toPostgres } from './d1.ts';

@@ -1,12 +1,12 @@
 /** Decides what the claim of an approved plan covers, for every executor alike. */
 
+import { stillHolds } from '../later-checks/later-check.ts';
+import { scopeOf } from '../later-checks/run-scope.ts';
+import { movesOf } from '../later-checks/slot-check.ts';
 import { formatMoney } from '../model/decimal.ts';
 import type { Options } from '../model/options.ts';
 import { limitsAmong } from '../model/request/agent-limits.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-import { stillHolds } from '../rules/later-check.ts';
-import { scopeOf } from '../rules/run-scope.ts';
-import { movesOf } from '../rules/slot-check.ts';
 import { mayHaveRun } from '../store/deployment-plans.ts';
 import { complianceOf } from '../store/deployment-targets.ts';
 import { deploymentText, latestSnapshot, snapshotById } from '../store/deployments.ts';

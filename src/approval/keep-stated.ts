@@ -1,4 +1,6 @@
 /** An executor sees a cluster, but not what a person has added to its snapshot. */
+
+import { underRules } from '../later-checks/under-rules.ts';
 import { ownerKey } from '../model/replicas/owners.ts';
 import { replicasOf } from '../model/replicas/replicas.ts';
 import {
@@ -9,7 +11,6 @@ import {
   workloadKey,
 } from '../model/snapshot.ts';
 import { withStatedPrices } from '../prices/keep-stated.ts';
-import { underRules } from '../rules/under-rules.ts';
 
 /**
  * The reported cluster with the pins, modes, prices, network data and rules of the last snapshot, for the nodes and

@@ -1,5 +1,7 @@
 /** Enforces `include`, `exclude` and `keep` on a plan that may have been made without them. */
 
+import type { RunScope } from '../later-checks/run-scope.ts';
+import { withCurrentWorkloads } from '../later-checks/slot-check.ts';
 import { withExistingNames } from '../model/options/existing.ts';
 import { resolveExclusion, withWholeOwners } from '../model/options/taking-part.ts';
 import type { Options } from '../model/options.ts';
@@ -7,8 +9,6 @@ import type { Move, Plan } from '../model/plan.ts';
 import { excluding } from '../model/request/agent-limits.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { someOf } from '../model/values/prose.ts';
-import type { RunScope } from '../rules/run-scope.ts';
-import { withCurrentWorkloads } from '../rules/slot-check.ts';
 
 /**
  * What the plan changes although a setting protects it. A drain may name a kept node.

@@ -1,8 +1,9 @@
 /** A policy stands in for people, so it approves nothing that they have refused. */
+
+import { movesOf } from '../later-checks/slot-check.ts';
 import { goalOf } from '../model/options/goals.ts';
 import type { Plan } from '../model/plan.ts';
 import { ownerKey } from '../model/replicas/owners.ts';
-import { movesOf } from '../rules/slot-check.ts';
 
 /** How long a rejection binds the approval policy and the agent's proposals. */
 export const REJECTION_MS = 86_400_000;

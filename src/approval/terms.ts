@@ -1,5 +1,6 @@
 /** An approved plan may be days old. Its run gets the options and measurements of the moment at which it starts. */
 import { z } from 'zod';
+import { carriedBy, underRules } from '../later-checks/under-rules.ts';
 import { withExistingNames } from '../model/options/existing.ts';
 import { goalOf, serves } from '../model/options/goals.ts';
 import { Options, type ResolvedOptions, resolveOptions } from '../model/options.ts';
@@ -8,7 +9,6 @@ import { Plan } from '../model/plan.ts';
 import { Compliance, type ComplianceRule } from '../model/snapshot/compliance.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { Amount } from '../model/values/amounts.ts';
-import { carriedBy, underRules } from '../rules/under-rules.ts';
 import { Coverage } from './coverage.ts';
 import { withProtection } from './protected.ts';
 

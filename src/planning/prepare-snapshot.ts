@@ -3,8 +3,8 @@
 import { ReadError } from '../input/read-error.ts';
 import { type Hardware, likelyMachine } from '../kubernetes/groups/hardware.ts';
 import { hardwareOfSnapshot } from '../kubernetes/groups/inventory.ts';
-import { locationOf } from '../kubernetes/nodes/node.ts';
 import { withOffersOnSides } from '../kubernetes/nodes/region-borders.ts';
+import { locationOf } from '../kubernetes/objects/node.ts';
 import { Warnings } from '../kubernetes/warnings.ts';
 import { field } from '../model/input/readable.ts';
 import type { PlanRequest } from '../model/read-request.ts';

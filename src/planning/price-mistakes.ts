@@ -1,7 +1,7 @@
 /** The likely mistakes in the prices that a person gave for a cluster. */
 import { builtInType } from '../kubernetes/machines/built-in.ts';
 import { folded } from '../kubernetes/machines/names.ts';
-import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import type { ClusterNode } from '../kubernetes/objects/node.ts';
 import { Warnings } from '../kubernetes/warnings.ts';
 import type { Mistake } from '../model/mistakes/mistake.ts';
 import {

@@ -4,7 +4,7 @@
  */
 
 import type { JsonRecord } from '../input/record.ts';
-import type { ObjectSet } from '../kubernetes/input/object-set.ts';
+import type { ObjectSet } from '../kubernetes/objects/object-set.ts';
 import type { ClusterSnapshot, Given } from '../kubernetes/to-snapshot.ts';
 import { DUMP_COMMAND, missingPodsText } from '../kubernetes/warnings.ts';
 import { inDocumentOrder } from '../model/input/document-order.ts';

@@ -1,5 +1,7 @@
 /** The measure of each goal that is not a set of nodes to empty. The rest of a run must still improve it. */
 
+import { brokenSoFar, type RunState } from '../later-checks/rest-of-run.ts';
+import { type Slots, withCurrentSlots, withoutPods } from '../later-checks/slot-check.ts';
 import { applyPlan } from '../model/apply-plan.ts';
 import { faultsOf } from '../model/check/faults.ts';
 import { indexSnapshot } from '../model/check/indexed-snapshot.ts';
@@ -12,8 +14,6 @@ import { ownerOfPart } from '../model/replicas/owners.ts';
 import type { MissedTargets } from '../model/snapshot/facts.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import { policyCost } from '../reasons/policy-cost.ts';
-import { brokenSoFar, type RunState } from '../rules/rest-of-run.ts';
-import { type Slots, withCurrentSlots, withoutPods } from '../rules/slot-check.ts';
 
 /** Lower is better, and earlier entries count first. */
 type Measure = readonly number[];

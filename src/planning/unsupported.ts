@@ -1,4 +1,4 @@
-import { isProviderManaged } from '../kubernetes/nodes/retention.ts';
+import { isProviderManaged } from '../kubernetes/objects/retention.ts';
 import type { PolicyPin } from '../model/snapshot/assumptions.ts';
 import type { UnsupportedWorkload } from '../model/snapshot/cluster-facts.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';

@@ -2,8 +2,8 @@
 
 import { ReadError } from '../input/read-error.ts';
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
-import { amountsOf } from '../kubernetes/namespaces/new-pods.ts';
-import { MANIFEST_OWNER } from '../kubernetes/pods/pending.ts';
+import { amountsOf } from '../kubernetes/admission/new-pods.ts';
+import { MANIFEST_OWNER } from '../kubernetes/pins/pending.ts';
 import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';
 import { LIMITS } from '../model/limits.ts';
 import { judged, refusing } from '../model/problem/repair.ts';

@@ -1,7 +1,7 @@
 import { type Amounts, ONE } from '../kubernetes/input/amounts.ts';
 import { builtInType } from '../kubernetes/machines/built-in.ts';
-import { gpuCards } from '../kubernetes/nodes/gpu-sharing.ts';
-import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import { gpuCards } from '../kubernetes/objects/gpu-sharing.ts';
+import type { ClusterNode } from '../kubernetes/objects/node.ts';
 import { formatMoney, money } from '../model/decimal.ts';
 
 /** USD per hour. 2 vCPUs and 8 GiB come to 0.096, the price of an AWS m5.large in us-east-1. */

@@ -3,8 +3,8 @@
 import { isGpuNode } from '../kubernetes/groups/instance-types.ts';
 import { builtInType } from '../kubernetes/machines/built-in.ts';
 import { archOfType, cloudOfType } from '../kubernetes/machines/names.ts';
-import { isAlibabaSpot } from '../kubernetes/nodes/capacity-type.ts';
-import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import { isAlibabaSpot } from '../kubernetes/objects/capacity-type.ts';
+import type { ClusterNode } from '../kubernetes/objects/node.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
 import { memoized } from '../model/values/memoized.ts';
 import { estimateNode, RATES } from './estimate.ts';

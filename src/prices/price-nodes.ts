@@ -1,9 +1,9 @@
 /** The one function that says what a snapshot's nodes cost, whether it comes from a dump or from a person. */
 
-import { cloudRegions } from '../kubernetes/machines/cloud-regions.ts';
 import { cloudOfType } from '../kubernetes/machines/names.ts';
-import { type ClusterNode, locationOf } from '../kubernetes/nodes/node.ts';
-import { isProviderManaged } from '../kubernetes/nodes/retention.ts';
+import { cloudRegions } from '../kubernetes/objects/cloud-regions.ts';
+import { type ClusterNode, locationOf } from '../kubernetes/objects/node.ts';
+import { isProviderManaged } from '../kubernetes/objects/retention.ts';
 import type { Warnings } from '../kubernetes/warnings.ts';
 import { money } from '../model/decimal.ts';
 import { assumptionsField } from '../model/snapshot/assumptions.ts';

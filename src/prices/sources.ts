@@ -1,11 +1,11 @@
 import type { Node as NodeObject } from 'kubernetes-types/core/v1';
 import { ONE } from '../kubernetes/input/amounts.ts';
-import type { PriceRow } from '../kubernetes/input/settings.ts';
 import { builtInType } from '../kubernetes/machines/built-in.ts';
 import { cloudOfType } from '../kubernetes/machines/names.ts';
-import { isAlibabaSpot } from '../kubernetes/nodes/capacity-type.ts';
-import { type ClusterNode, locationOf } from '../kubernetes/nodes/node.ts';
-import { retentionOf } from '../kubernetes/nodes/retention.ts';
+import { isAlibabaSpot } from '../kubernetes/objects/capacity-type.ts';
+import { type ClusterNode, locationOf } from '../kubernetes/objects/node.ts';
+import { retentionOf } from '../kubernetes/objects/retention.ts';
+import type { PriceRow } from '../kubernetes/settings.ts';
 import type { Warnings } from '../kubernetes/warnings.ts';
 import { decimalOfNumber, formatMoney, maxBigint, minBigint, money, parseMoney } from '../model/decimal.ts';
 import type { Commitment, TrafficPrice } from '../model/snapshot/bill.ts';

@@ -1,6 +1,6 @@
 /** Google's sustained-use discount, for nodes that run the whole month. */
 
-import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import type { ClusterNode } from '../kubernetes/objects/node.ts';
 import { MILLIONTH } from '../model/bill/coverage.ts';
 import { formatMoney, money } from '../model/decimal.ts';
 

@@ -2,7 +2,7 @@
 import { asText } from '../input/spreadsheet-text.ts';
 import { hardwareOfSnapshot } from '../kubernetes/groups/inventory.ts';
 import { cloudOfType } from '../kubernetes/machines/names.ts';
-import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import type { ClusterNode } from '../kubernetes/objects/node.ts';
 import { byName } from '../model/snapshot/placement.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
 import { earnsDiscount } from './sustained-use.ts';

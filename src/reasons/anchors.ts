@@ -13,7 +13,7 @@ import { forbiddenRestarts } from '../model/snapshot/restarts.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { toProblem } from '../model/to-problem.ts';
 import { memoized } from '../model/values/memoized.ts';
-import { reachOf } from '../solver/auto/selection/reachable.ts';
+import { reachOf } from '../solver/selection/reachable.ts';
 import { Ties } from '../solver/state/ties.ts';
 
 /** A location counts as cheaper if a core costs at most this share there. */

@@ -10,10 +10,10 @@ import type { Snapshot } from '../model/snapshot.ts';
 import { toProblem } from '../model/to-problem.ts';
 import { NodeBill } from '../solver/bill/node-bill.ts';
 import { TrafficCosts } from '../solver/bill/traffic-costs.ts';
-import { billOfEnd, endStateOf } from '../solver/end-state.ts';
-import type { Score } from '../solver/levels.ts';
-import { moneyUnits } from '../solver/plan/money.ts';
-import { initialProgress } from '../solver/progress.ts';
+import type { Score } from '../solver/costs/levels.ts';
+import { moneyUnits } from '../solver/costs/money.ts';
+import { initialProgress } from '../solver/costs/progress.ts';
+import { billOfEnd, endStateOf } from '../solver/objective/end-state.ts';
 
 /** The exact bill after a schedule, with the empty nodes that stay. */
 export function chargesOf({ problem, schedule }: { problem: Problem; schedule: Schedule }): Charges {

@@ -1,19 +1,26 @@
 import type { PlanRequest } from '../model/read-request.ts';
 import type { LiftRule, Obstacle } from './lift-rule.ts';
-import { bandwidth, uplinkBandwidth } from './rules/bandwidth.ts';
-import { nodeCapacity, transientCapacity } from './rules/capacity.ts';
-import { deviceCapacity, gpuHeadroom } from './rules/gpus.ts';
-import { groupLimit } from './rules/group-limit.ts';
-import { latency } from './rules/latency.ts';
-import { movable } from './rules/movable.ts';
-import { excluded, maxDowntime, maxMoves, maxSlots, surge, typesPerGroup } from './rules/move-options.ts';
-import { disruptionBudget, resourceQuota } from './rules/namespaces.ts';
-import { nodeNotReady, nodeUnschedulable, pricedTarget } from './rules/nodes.ts';
-import { pathLatency } from './rules/path-latency.ts';
-import { peakUsage } from './rules/peaks.ts';
-import { podAffinity, podAntiAffinity, spotAllowed, spotShare, topologySpread } from './rules/pods.ts';
-import { replicaLoad } from './rules/routing.ts';
-import { nodeAffinity, nodePorts, taintToleration } from './rules/selection.ts';
+import { bandwidth, uplinkBandwidth } from './relaxations/bandwidth.ts';
+import { nodeCapacity, transientCapacity } from './relaxations/capacity.ts';
+import { deviceCapacity, gpuHeadroom } from './relaxations/gpus.ts';
+import { groupLimit } from './relaxations/group-limit.ts';
+import { latency } from './relaxations/latency.ts';
+import { movable } from './relaxations/movable.ts';
+import {
+  excluded,
+  maxDowntime,
+  maxMoves,
+  maxSlots,
+  surge,
+  typesPerGroup,
+} from './relaxations/move-options.ts';
+import { disruptionBudget, resourceQuota } from './relaxations/namespaces.ts';
+import { nodeNotReady, nodeUnschedulable, pricedTarget } from './relaxations/nodes.ts';
+import { pathLatency } from './relaxations/path-latency.ts';
+import { peakUsage } from './relaxations/peaks.ts';
+import { podAffinity, podAntiAffinity, spotAllowed, spotShare, topologySpread } from './relaxations/pods.ts';
+import { replicaLoad } from './relaxations/routing.ts';
+import { nodeAffinity, nodePorts, taintToleration } from './relaxations/selection.ts';
 import {
   drain,
   headroom,
@@ -24,8 +31,8 @@ import {
   replicasPerSlot,
   reserve,
   workloadPerSlot,
-} from './rules/slot-options.ts';
-import { volumeNodeAffinity, volumeRestrictions } from './rules/volumes.ts';
+} from './relaxations/slot-options.ts';
+import { volumeNodeAffinity, volumeRestrictions } from './relaxations/volumes.ts';
 
 /**
  * Every rule that can be lifted, from the hardest to change to the easiest. Rules are restored in this order, so

@@ -5,7 +5,7 @@ import { byName, countsOf, movableCountsOf } from '../model/snapshot/placement.t
 import { workloadKey } from '../model/snapshot.ts';
 import type { Demand } from './demand.ts';
 import type { Obstacle } from './lift-rule.ts';
-import { keptUp } from './rules/move-options.ts';
+import { keptUp } from './relaxations/move-options.ts';
 
 /** Replicas of one workload on one node. */
 interface Hosted {

@@ -1,6 +1,6 @@
 import { maxBigint } from '../model/decimal.ts';
 import { released } from '../model/problem.ts';
-import { rowsOf } from '../solver/schedule.ts';
+import { rowsOf } from '../solver/core/schedule.ts';
 import type { Moves } from './lift-rule.ts';
 
 /**

@@ -2,7 +2,7 @@ import { canonicalSnapshot } from '../model/canonical.ts';
 import { type ResolvedOptions, resolveOptions } from '../model/options.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { toProblem } from '../model/to-problem.ts';
-import { EMPTY_SCHEDULE } from '../solver/schedule.ts';
+import { EMPTY_SCHEDULE } from '../solver/core/schedule.ts';
 import { strategyFor } from '../solver/strategies.ts';
 
 /** What a network policy minimizes, for the snapshot's own placement. */

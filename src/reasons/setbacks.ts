@@ -1,10 +1,10 @@
 /** What counts against an alternative to the plan, although no level of the objective shows it. */
 import type { Schedule } from '../model/problem.ts';
 import { counted } from '../model/values/counted.ts';
-import { endStateOf } from '../solver/end-state.ts';
-import { evaluate } from '../solver/levels.ts';
-import { isPreferred } from '../solver/objective.ts';
-import { penaltiesIn, unmetIn } from '../solver/plan/money.ts';
+import { evaluate } from '../solver/costs/levels.ts';
+import { penaltiesIn, unmetIn } from '../solver/costs/money.ts';
+import { endStateOf } from '../solver/objective/end-state.ts';
+import { isPreferred } from '../solver/objective/objective.ts';
 import type { Demand } from './demand.ts';
 import type { Best } from './what-if-solver.ts';
 

@@ -6,8 +6,10 @@ import { warmIlp } from './auto/warm-ilp.ts';
 import { withZoneMinimums } from './auto/zone-minimums.ts';
 import { recreate } from './baselines/recreate.ts';
 import { rollingUpdate } from './baselines/rolling-update.ts';
+import type { Strategy } from './core/strategy.ts';
 import { exact } from './exact/exact.ts';
 import { heuristic } from './heuristic/heuristic.ts';
+import { isHinted } from './objective/topology-hints.ts';
 import { bandwidthAware } from './policies/bandwidth-aware.ts';
 import { callGraphAware } from './policies/call-graph-aware.ts';
 import { hybrid } from './policies/hybrid.ts';
@@ -15,8 +17,6 @@ import { latencyAware } from './policies/latency-aware.ts';
 import { policyStrategy } from './policies/policy-strategy.ts';
 import { target } from './policies/target.ts';
 import { search } from './search/index.ts';
-import type { Strategy } from './strategy.ts';
-import { isHinted } from './topology-hints.ts';
 
 /** Every strategy by its name in `options.strategy`. A new one needs a line here and a name in `STRATEGY_CHOICES`. */
 const BY_NAME: Record<Exclude<(typeof STRATEGY_CHOICES)[number], 'auto'>, Strategy> = {

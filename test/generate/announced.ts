@@ -2,7 +2,7 @@
  * Clusters with one Service that only some nodes serve, and a judge of whether it can be reached. The generator knows the
  * serving nodes from how it built the cluster, so the judge reads no object and shares no code with the product.
  */
-import { Rng } from '../../src/solver/rng.ts';
+import { Rng } from '../../src/solver/core/rng.ts';
 import { controller, deployment, pod } from '../unit/kubernetes/objects.ts';
 import { CONTROL_PLANE } from '../unit/kubernetes/outside-traffic.ts';
 import { daemonSet, machines, service } from '../unit/kubernetes/platforms.ts';

@@ -1,7 +1,7 @@
 /** Money as people have it: many decimals, currencies with large numbers, extreme prices, and several commitments. */
 import type { Commitment } from '../../src/model/snapshot/bill.ts';
 import type { Node, Snapshot } from '../../src/model/snapshot.ts';
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { REGION, TYPE } from './bill.ts';
 import { multiCloud } from './multi-cloud.ts';
 import { type Random, random } from './random.ts';

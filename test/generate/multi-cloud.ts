@@ -1,6 +1,6 @@
 /** Small clusters in two or three clouds, whose applications have latency limits and stress. All figures are drawn. */
 import type { Snapshot, Workload } from '../../src/model/snapshot.ts';
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { type Random, random } from './random.ts';
 
 /** Milliseconds, from tight to loose. */

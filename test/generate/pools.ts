@@ -1,7 +1,7 @@
 /** Clusters of several small node pools, with taints, selectors and unequal types. Each pool is 35 to 65 % full. */
 import { HOSTNAME } from '../../src/model/scheduling/pod-selection.ts';
 import type { Node, Snapshot, Workload } from '../../src/model/snapshot.ts';
-import { sum } from '../../src/solver/sum.ts';
+import { sum } from '../../src/solver/core/sum.ts';
 import { type Random, random } from './random.ts';
 import { range, ZONE } from './zoned-regions.ts';
 

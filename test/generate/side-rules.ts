@@ -1,6 +1,6 @@
 import type { DomainRule, SideRules } from '../../src/model/problem/side-rules.ts';
 import type { Problem } from '../../src/model/problem.ts';
-import { initialProgress } from '../../src/solver/progress.ts';
+import { initialProgress } from '../../src/solver/costs/progress.ts';
 import { drawEven } from './even-rule.ts';
 import { type Random, random } from './random.ts';
 

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import { throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context/context.ts';
 import type { Group } from '../groups/group.ts';

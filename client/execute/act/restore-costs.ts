@@ -3,7 +3,7 @@
  * their batch therefore get their own cost back before any shield is lifted.
  */
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import { throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { hasLowestCost } from '../decide/adopt/steps.ts';

@@ -3,7 +3,7 @@
  * taint. The scheduler weighs that above its other scores, and no pod stays Pending because of it.
  */
 import type { Node } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import { throwUnlessDenied } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context/context.ts';
 import { obstacleFor } from '../fit/node-fit.ts';

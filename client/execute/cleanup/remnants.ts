@@ -1,7 +1,7 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { CORDONED } from '../../../src/kubernetes/input/annotations.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { collect } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';

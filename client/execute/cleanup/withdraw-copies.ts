@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import { throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll } from '../../cluster/resources.ts';

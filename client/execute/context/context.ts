@@ -9,8 +9,6 @@ import type { VolumeAttachment } from 'kubernetes-types/storage/v1';
 import type { VerticalAutoscalers } from '../../../src/kubernetes/admission/vpa.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { Mirror } from '../../cluster/mirror.ts';
-import type { GateMisses } from '../gate/gate-misses.ts';
-import type { Gatekeeper } from '../gate/gatekeeper.ts';
 import type { ProxyDelay } from '../groups/proxy-delay.ts';
 import type { RestartTimer } from '../groups/restart-timer.ts';
 import type { Journal } from '../journal/journal.ts';
@@ -18,6 +16,8 @@ import type { Lease } from '../journal/lease.ts';
 import type { FailedStart } from '../journal/records.ts';
 import type { BudgetLists } from '../objects/budgets.ts';
 import type { DrainPolicy } from '../objects/drain-policy.ts';
+import type { GateMisses } from '../scheduling-gate/gate-misses.ts';
+import type { Gatekeeper } from '../scheduling-gate/gatekeeper.ts';
 import type { Deadline } from './deadline.ts';
 
 /** Timeouts in milliseconds. */

@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
+import { podKey } from '../../../src/later-checks/pod-key.ts';
+import { movesOf } from '../../../src/later-checks/slot-check.ts';
 import { ownerKey } from '../../../src/model/replicas/owners.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
-import { movesOf } from '../../../src/rules/slot-check.ts';
 import { type Group, stopsFirst } from '../groups/group.ts';
 import { failedRegistry } from '../journal/failed-start.ts';
 import type { FailedStart, Progress, RunSpec } from '../journal/records.ts';

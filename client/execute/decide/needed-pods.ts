@@ -1,7 +1,7 @@
 /** Decides which pods a workload cannot spare. Moves, undos and the sweeper all ask here, with pods from `asObserved`. */
 
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import type { Observed } from '../groups/step.ts';
 import { isReady, isSealedPod, isSpareCopy } from '../objects/pods.ts';
 import { isLost } from '../objects/serving.ts';

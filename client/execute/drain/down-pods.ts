@@ -1,4 +1,4 @@
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context/context.ts';
 import { fatalReason, isReady, moveOf, nameOf } from '../objects/pods.ts';

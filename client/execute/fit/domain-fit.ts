@@ -6,12 +6,12 @@
  */
 
 import type { Namespace, Node, PersistentVolume, PersistentVolumeClaim, Pod } from 'kubernetes-types/core/v1';
-import type { ClusterNode } from '../../../src/kubernetes/nodes/node.ts';
-import type { ClusterPod } from '../../../src/kubernetes/pods/pod.ts';
-import { matches } from '../../../src/kubernetes/scheduling/label-selector.ts';
+import { matches } from '../../../src/kubernetes/objects/label-selector.ts';
+import type { ClusterNode } from '../../../src/kubernetes/objects/node.ts';
+import type { ClusterPod } from '../../../src/kubernetes/objects/pod.ts';
+import type { PodSpread } from '../../../src/kubernetes/objects/pod-spread.ts';
+import type { PodTerm } from '../../../src/kubernetes/objects/pod-terms.ts';
 import { countsForSpread } from '../../../src/kubernetes/scheduling/next-replica.ts';
-import type { PodSpread } from '../../../src/kubernetes/scheduling/pod-spread.ts';
-import type { PodTerm } from '../../../src/kubernetes/scheduling/pod-terms.ts';
 import { termsOfLabels } from '../../../src/kubernetes/volumes/persistent-volumes.ts';
 import { matchesAnyTerm } from '../../../src/model/scheduling/node-selection.ts';
 import type { NodeSelectorTerm } from '../../../src/model/snapshot/node-scheduling.ts';

@@ -4,7 +4,7 @@
  */
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
-import { replicasOwner } from '../../../src/kubernetes/workloads/replicas-owner.ts';
+import { replicasOwner } from '../../../src/kubernetes/objects/replicas-owner.ts';
 import type { Group } from './group.ts';
 
 /** What an error is attributed to. */

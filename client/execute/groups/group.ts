@@ -1,10 +1,10 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
-import { replicasOwner } from '../../../src/kubernetes/workloads/replicas-owner.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
+import { replicasOwner } from '../../../src/kubernetes/objects/replicas-owner.ts';
+import { podKey } from '../../../src/later-checks/pod-key.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import { HASH_LABELS, ownerObstacle } from '../../../src/planning/unsupported.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { ownersOf, podsByName } from '../objects/lookup.ts';

@@ -1,7 +1,7 @@
 /** Looks up a batch's pods and nodes by index. A scan for each move would grow with the square of the cluster. */
 
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import type { KeyOf, Mirror } from '../../cluster/mirror.ts';
 import { controllerOf, moveOf } from '../objects/pods.ts';
 import { copiesOf } from './copies.ts';

@@ -1,7 +1,7 @@
 /** Tests a replicated group's safeguards on live pods, which may have changed since the batch began. */
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
-import { hasPrimaryLabel, isPrimaryAmong } from '../../../src/kubernetes/pods/roles.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
+import { hasPrimaryLabel, isPrimaryAmong } from '../../../src/kubernetes/objects/roles.ts';
 import { majorityLimit } from '../../../src/model/replicas/replicated-groups.ts';
 import type { BatchContext } from '../context/context.ts';
 import { Conflict } from '../groups/errors.ts';

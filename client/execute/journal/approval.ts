@@ -1,6 +1,10 @@
 /** Derives from a plan the limits within which the run may repair it. */
 
 import { moveLimit, repairAllowance } from '../../../src/approval/coverage.ts';
+import { namespaceOf } from '../../../src/later-checks/pod-key.ts';
+import { type RunScope, scopeOf } from '../../../src/later-checks/run-scope.ts';
+import { movesOf } from '../../../src/later-checks/slot-check.ts';
+import { carriedBy, withPrices } from '../../../src/later-checks/under-rules.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { goalOf } from '../../../src/model/options/goals.ts';
 import type { Options } from '../../../src/model/options.ts';
@@ -11,12 +15,8 @@ import { occupiedNodes } from '../../../src/model/snapshot/placement.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
 import { countOfShare } from '../../../src/model/values/share.ts';
 import { type RunGoal, runGoalOf } from '../../../src/planning/run-goal.ts';
-import { namespaceOf } from '../../../src/rules/pod-key.ts';
-import { type RunScope, scopeOf } from '../../../src/rules/run-scope.ts';
-import { movesOf } from '../../../src/rules/slot-check.ts';
-import { carriedBy, withPrices } from '../../../src/rules/under-rules.ts';
-import type { RunPolicy } from '../../between/run-policy.ts';
 import type { DrainPolicy } from '../objects/drain-policy.ts';
+import type { RunPolicy } from '../run-policy/run-policy.ts';
 import { fallbackTypes } from './fallback-types.ts';
 import { type RunRoom, runRoomOf } from './room.ts';
 

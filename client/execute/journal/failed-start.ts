@@ -3,10 +3,10 @@
  * after a failed start, restarts wait for evidence that pods start on their targets.
  */
 import type { Container, Pod } from 'kubernetes-types/core/v1';
+import { podKey } from '../../../src/later-checks/pod-key.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import { ownerKey } from '../../../src/model/replicas/owners.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { containersOf } from '../objects/copy.ts';
 import { controllerOf, isReady, nameOf, statusesOf } from '../objects/pods.ts';

@@ -1,11 +1,11 @@
 /** Fits a run's next slot into the NodePools' disruption budgets. */
 
+import { OF_SPREAD, violationsOf } from '../../../src/later-checks/rest-of-run.ts';
+import { movesOf } from '../../../src/later-checks/slot-check.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import { ownerKey } from '../../../src/model/replicas/owners.ts';
 import { someOf } from '../../../src/model/values/prose.ts';
 import type { Violation } from '../../../src/model/violation.ts';
-import { OF_SPREAD, violationsOf } from '../../../src/rules/rest-of-run.ts';
-import { movesOf } from '../../../src/rules/slot-check.ts';
 import type { RunSlot } from '../journal/approval.ts';
 import { sourcesOf } from '../journal/approval.ts';
 import type { RunSpec } from '../journal/records.ts';

@@ -6,10 +6,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
+import { namespaceOf } from '../../../src/later-checks/pod-key.ts';
 import { ownerOfPart } from '../../../src/model/replicas/owners.ts';
 import { counted } from '../../../src/model/values/counted.ts';
-import { namespaceOf } from '../../../src/rules/pod-key.ts';
 import { ApiError, throwUnlessDenied } from '../../cluster/api-error.ts';
 import { type Collected, collect } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';

@@ -1,7 +1,7 @@
 /** Decides whether a node may be destroyed. Every deletion of a Node or a NodeClaim, and every removal command, asks here last. */
 
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import { REMOVABLE } from '../../../src/kubernetes/pins/annotations.ts';
+import { REMOVABLE } from '../../../src/kubernetes/input/annotations.ts';
 import { retentions } from '../../../src/model/scheduling/retentions.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { Collected, collectedFrom } from '../../cluster/collect.ts';

@@ -2,15 +2,15 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { JsonRecord } from '../../../src/input/record.ts';
 import { ungroupedNodes } from '../../../src/kubernetes/groups/minimums.ts';
-import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
 import { daemonThreshold } from '../../../src/kubernetes/input/autoscaler-flags.ts';
-import { isDaemonPod } from '../../../src/kubernetes/pods/daemons.ts';
+import { readNodes } from '../../../src/kubernetes/nodes/group-templates.ts';
+import { isDaemonPod } from '../../../src/kubernetes/objects/daemons.ts';
 import { retained } from '../../../src/model/scheduling/retentions.ts';
 import { GROUP_LABELS } from '../../../src/model/snapshot/node-groups.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { RunPolicy } from '../../between/run-policy.ts';
 import { utilizationOf } from '../fit/node-fit.ts';
 import { hasOutstayed } from '../objects/emptied-label.ts';
+import type { RunPolicy } from '../run-policy/run-policy.ts';
 
 /** Karpenter terminates the machine before it lets the Node object go. Without this finalizer, only the object would be deleted. */
 const KARPENTER_FINALIZER = 'karpenter.sh/termination';

@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
-import { movesOf } from '../../../src/rules/slot-check.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
+import { movesOf } from '../../../src/later-checks/slot-check.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import type { BatchContext, RunContext } from '../context/context.ts';
 import type { Group } from '../groups/group.ts';

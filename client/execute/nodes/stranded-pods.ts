@@ -2,12 +2,12 @@
 
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { nodesOfGrowingGroups } from '../../../src/kubernetes/groups/autoscaled.ts';
-import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
-import { awaitsSuccessor } from '../../../src/kubernetes/pods/pending.ts';
+import { readNodes } from '../../../src/kubernetes/nodes/group-templates.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
+import { awaitsSuccessor } from '../../../src/kubernetes/pins/pending.ts';
+import { podKey } from '../../../src/later-checks/pod-key.ts';
 import type { Move } from '../../../src/model/plan/slots.ts';
 import { someOf } from '../../../src/model/values/prose.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
 import { listAll } from '../../cluster/resources.ts';

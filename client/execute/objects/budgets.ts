@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
-import { matches, readSelector } from '../../../src/kubernetes/scheduling/label-selector.ts';
+import { matches, readSelector } from '../../../src/kubernetes/objects/label-selector.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { nameOf } from './pods.ts';

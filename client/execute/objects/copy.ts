@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ReplicaSet } from 'kubernetes-types/apps/v1';
 import type { Container, Pod, PodSpec } from 'kubernetes-types/core/v1';
 import type { LabelSelector, OwnerReference } from 'kubernetes-types/meta/v1';
-import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
+import { MOVE } from '../../../src/kubernetes/input/annotations.ts';
 import { GATE } from './names.ts';
 import { STAND_IN_KINDS } from './pods.ts';
 

@@ -9,7 +9,7 @@
  * - a time: just reopened for Pending pods
  */
 import type { Node } from 'kubernetes-types/core/v1';
-import { LEAVING_TAINTS, UNTIL } from '../../../src/kubernetes/pins/annotations.ts';
+import { LEAVING_TAINTS, UNTIL } from '../../../src/kubernetes/input/annotations.ts';
 import { FIELD_MANAGER } from '../../cluster/field-manager.ts';
 import { EMPTIED } from './names.ts';
 

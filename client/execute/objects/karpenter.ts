@@ -1,8 +1,8 @@
 /** Builds the Karpenter NodeClaims for the new nodes of a plan. */
 import { createHash } from 'node:crypto';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
-import { customLabelValues, NODE_POOL, readNodePool } from '../../../src/kubernetes/groups/node-pool.ts';
 import { builtInType } from '../../../src/kubernetes/machines/built-in.ts';
+import { customLabelValues, NODE_POOL, readNodePool } from '../../../src/kubernetes/objects/node-pool.ts';
 import { parseQuantity } from '../../../src/model/quantity.ts';
 import { meets } from '../../../src/model/scheduling/node-selection.ts';
 import { ZONE } from '../../../src/model/scheduling/pod-selection.ts';

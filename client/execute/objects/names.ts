@@ -1,6 +1,6 @@
 /** The names of what a run writes to a cluster, by which users and the sweeper find it. */
 
-import { SHIELDED as MARKER } from '../../../src/kubernetes/pins/annotations.ts';
+import { SHIELDED as MARKER } from '../../../src/kubernetes/input/annotations.ts';
 
 export const NAMESPACE = 'restow-system';
 /** The scheduling gate of pods that wait for their node. */

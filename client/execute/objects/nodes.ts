@@ -1,5 +1,5 @@
 import type { Node } from 'kubernetes-types/core/v1';
-import { LEAVING_TAINTS } from '../../../src/kubernetes/pins/annotations.ts';
+import { LEAVING_TAINTS } from '../../../src/kubernetes/input/annotations.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';

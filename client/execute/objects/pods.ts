@@ -1,9 +1,9 @@
 /** Predicates and accessors for live pods. */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1';
 import type { OwnerReference } from 'kubernetes-types/meta/v1';
-import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
-import { isSealed } from '../../../src/kubernetes/pods/roles.ts';
+import { MOVE } from '../../../src/kubernetes/input/annotations.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
+import { isSealed } from '../../../src/kubernetes/objects/roles.ts';
 import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll, listPath, objectPath } from '../../cluster/resources.ts';

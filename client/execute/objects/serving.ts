@@ -1,6 +1,6 @@
 /** Defines when a pod serves. A failed node's pods linger for minutes, and their own status may still say Ready. */
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import { outageOf } from './nodes.ts';
 import { isReady, isSealedPod } from './pods.ts';
 

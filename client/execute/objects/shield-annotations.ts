@@ -1,4 +1,4 @@
-import { DO_NOT_DISRUPT, SCALE_DOWN_DISABLED, SHIELDED } from '../../../src/kubernetes/pins/annotations.ts';
+import { DO_NOT_DISRUPT, SCALE_DOWN_DISABLED, SHIELDED } from '../../../src/kubernetes/input/annotations.ts';
 
 export type Entries = Readonly<Record<string, string | undefined>>;
 

@@ -1,8 +1,8 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { ManagedFieldsEntry } from 'kubernetes-types/meta/v1';
 import { recordAt } from '../../../src/input/record.ts';
-import { SURGE } from '../../../src/kubernetes/pins/annotations.ts';
-import { setsReplicas } from '../../../src/kubernetes/workloads/replicas-owner.ts';
+import { SURGE } from '../../../src/kubernetes/input/annotations.ts';
+import { setsReplicas } from '../../../src/kubernetes/objects/replicas-owner.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import { FIELD_MANAGER } from '../../cluster/field-manager.ts';
 import type { PatchOperation } from '../../cluster/kube.ts';

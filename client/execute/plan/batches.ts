@@ -1,11 +1,11 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import { selects } from '../../../src/input/service-selectors.ts';
+import { podKey } from '../../../src/later-checks/pod-key.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { matchesAnyTerm, requiredTerms } from '../../../src/model/scheduling/node-selection.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import { balancerNeed } from '../../../src/planning/unprotected.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import type { RunSlot } from '../journal/approval.ts';
 import { ownersOf, podsByName } from '../objects/lookup.ts';

@@ -1,12 +1,12 @@
 /** Finds the workloads that no move method can move in a given cluster. */
 
 import type { Pod } from 'kubernetes-types/core/v1';
-import { REMOVABLE } from '../../../src/kubernetes/pins/annotations.ts';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { REMOVABLE } from '../../../src/kubernetes/input/annotations.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
+import { podKey } from '../../../src/later-checks/pod-key.ts';
 import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { unreachedNodes } from '../../../src/model/scheduling/borders.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
 import { hasPolicies } from '../../cluster/admission-policies.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { ClusterState } from '../../cluster/state.ts';

@@ -1,5 +1,8 @@
 /** Tests the rest of a run against its rules, on the cluster as it is now. */
 
+import { podKey } from '../../../src/later-checks/pod-key.ts';
+import { reserveViolations, violationsOf } from '../../../src/later-checks/rest-of-run.ts';
+import { afterSlots, movesOf } from '../../../src/later-checks/slot-check.ts';
 import { tryDrain } from '../../../src/model/advice/drain-trial.ts';
 import { trafficBill } from '../../../src/model/check/bill.ts';
 import { allowsMoves } from '../../../src/model/compliance.ts';
@@ -8,9 +11,6 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { withoutReplicas } from '../../../src/planning/drain/pods.ts';
 import { signedMoney } from '../../../src/planning/report/wording.ts';
 import { againstGoal } from '../../../src/planning/run-goal.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
-import { reserveViolations, violationsOf } from '../../../src/rules/rest-of-run.ts';
-import { afterSlots, movesOf } from '../../../src/rules/slot-check.ts';
 import { downtimeOf, type RunSlot } from '../journal/approval.ts';
 import type { RepairInput } from './repair-input.ts';
 

@@ -1,10 +1,10 @@
 /** Writes a repaired or regrouped plan to the journal. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { sourceNodesOf } from '../../../src/later-checks/run-start.ts';
+import { movesOf } from '../../../src/later-checks/slot-check.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { counted } from '../../../src/model/values/counted.ts';
-import { sourceNodesOf } from '../../../src/rules/run-start.ts';
-import { movesOf } from '../../../src/rules/slot-check.ts';
 import type { RunContext } from '../context/context.ts';
 import { isLate } from '../context/deadline.ts';
 import type { Approval, RunSlot } from '../journal/approval.ts';

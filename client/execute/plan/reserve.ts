@@ -1,5 +1,9 @@
-import { type ReserveContext, reserveViolations, yieldingSources } from '../../../src/rules/rest-of-run.ts';
-import { withoutPods } from '../../../src/rules/slot-check.ts';
+import {
+  type ReserveContext,
+  reserveViolations,
+  yieldingSources,
+} from '../../../src/later-checks/rest-of-run.ts';
+import { withoutPods } from '../../../src/later-checks/slot-check.ts';
 import type { RunSlot } from '../journal/approval.ts';
 
 export function keepsReserve(context: ReserveContext, slots: readonly RunSlot[]): boolean {

@@ -1,10 +1,10 @@
 /** Finds the moves that the journal does not count, because their batch was stopped or only partly undone. */
 
+import { podKey } from '../../../src/later-checks/pod-key.ts';
 import type { Move } from '../../../src/model/plan/slots.ts';
 import { ownerKey } from '../../../src/model/replicas/owners.ts';
 import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { RunSpec } from '../journal/records.ts';
 import { podsByName } from '../objects/lookup.ts';

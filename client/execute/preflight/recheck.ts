@@ -1,16 +1,16 @@
 /** Whether a plan holds as it is. `check` reports that, and `apply --strict` demands it. */
 
 import { nodesOfGrowingGroups } from '../../../src/kubernetes/groups/autoscaled.ts';
-import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
 import { describesNodeGroups } from '../../../src/kubernetes/input/prune.ts';
+import { readNodes } from '../../../src/kubernetes/nodes/group-templates.ts';
+import { boundSlots, type LaterCheck, laterCheck } from '../../../src/later-checks/later-check.ts';
+import { afterSlots } from '../../../src/later-checks/slot-check.ts';
+import type { Carried } from '../../../src/later-checks/under-rules.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
 import type { Plan, PlanClaim } from '../../../src/model/plan.ts';
 import { occupiedNodes } from '../../../src/model/snapshot/placement.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { groupLimitsOf } from '../../../src/planning/alternatives.ts';
-import { boundSlots, type LaterCheck, laterCheck } from '../../../src/rules/later-check.ts';
-import { afterSlots } from '../../../src/rules/slot-check.ts';
-import type { Carried } from '../../../src/rules/under-rules.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { type ClusterState, withPoolLabels } from '../../cluster/state.ts';
 import { embedded } from '../../planner/embedded.ts';

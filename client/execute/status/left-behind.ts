@@ -1,9 +1,9 @@
 /** Finds what a run leaves wrong if it stops now. Every way of stopping, and `status`, report it from here. */
 
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
+import { podKey } from '../../../src/later-checks/pod-key.ts';
+import { movesOf } from '../../../src/later-checks/slot-check.ts';
 import type { Violation } from '../../../src/model/violation.ts';
-import { podKey } from '../../../src/rules/pod-key.ts';
-import { movesOf } from '../../../src/rules/slot-check.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context/context.ts';
 import { outageOfNamed } from '../objects/nodes.ts';

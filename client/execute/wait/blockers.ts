@@ -3,7 +3,7 @@
 import type { Deployment, DeploymentCondition } from 'kubernetes-types/apps/v1';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import { type ApiError, UNANSWERED_WEBHOOK } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { Mirror } from '../../cluster/mirror.ts';

@@ -1,11 +1,11 @@
 /** Lets a waiting run rest until the pods that it waits for change, because each new look reads the whole cluster. */
 
 import type { Pod } from 'kubernetes-types/core/v1';
-import { sleepInRun } from '../../between/run-gates.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { Mirror } from '../../cluster/mirror.ts';
 import { listPath } from '../../cluster/resources.ts';
 import type { RunContext } from '../context/context.ts';
+import { sleepInRun } from '../gates/run-gates.ts';
 import { deploymentOf } from '../groups/owners.ts';
 import { controllerOf, uidOf } from '../objects/pods.ts';
 

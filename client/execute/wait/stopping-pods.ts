@@ -1,10 +1,10 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isDaemonByOwner, isDaemonPod } from '../../../src/kubernetes/pods/daemons.ts';
-import { sleepInRun } from '../../between/run-gates.ts';
+import { isDaemonByOwner, isDaemonPod } from '../../../src/kubernetes/objects/daemons.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { RunContext } from '../context/context.ts';
 import { pause, pauseIfRequested } from '../context/paused.ts';
+import { sleepInRun } from '../gates/run-gates.ts';
 import { BY } from '../groups/indexes.ts';
 import { occupies } from '../nodes/retention.ts';
 import { selectsPod, skipsWait } from '../objects/drain-policy.ts';

@@ -1,6 +1,6 @@
 import type { Deployment, ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context/context.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { durationText } from '../../between/duration-text.ts';
+import { durationText } from '../../execute/run-policy/duration-text.ts';
 import { readDocument } from '../../input/files.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { readFlags, UsageError } from '../../terminal/flags.ts';

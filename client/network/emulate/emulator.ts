@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { durationText } from '../../between/duration-text.ts';
+import { durationText } from '../../execute/run-policy/duration-text.ts';
 import { lockInterface } from './lock.ts';
 import { HANDLE, phaseRules, setupRules } from './rules.ts';
 import type { Scenario } from './scenario.ts';

@@ -1,6 +1,6 @@
 import type { Node, Pod, Secret } from 'kubernetes-types/core/v1';
-import { type ClusterNode, locationOf } from '../../../src/kubernetes/nodes/node.ts';
-import { LABELS } from '../../../src/kubernetes/pins/annotations.ts';
+import { LABELS } from '../../../src/kubernetes/input/annotations.ts';
+import { type ClusterNode, locationOf } from '../../../src/kubernetes/objects/node.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { directPost, type Target } from './probe-client.ts';

@@ -5,9 +5,9 @@ import { drawId } from '../../store/draw-id.ts';
 import type { Statement } from '../../store/tenant-store.ts';
 import type { AppEnv } from '../context.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { listOf, PageQuery, pageHandler } from '../http/pages.ts';
 import { storeOf } from '../http/store.ts';
 import { jsonResponse, operation } from '../openapi/operation.ts';
+import { listOf, PageQuery, pageHandler } from '../openapi/pages.ts';
 import type { Service } from '../service.ts';
 
 const Entry = z

@@ -5,9 +5,9 @@ import { eraseDeployment, listDeployments, type StoredDeployment } from '../../s
 import type { TenantStore } from '../../store/tenant-store.ts';
 import { writeAudited } from '../auth/audit.ts';
 import type { AppEnv } from '../context.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
 import { storeOf } from '../http/store.ts';
 import { jsonResponse, operation } from '../openapi/operation.ts';
+import { listOf, PageQuery, readPage, toList } from '../openapi/pages.ts';
 import type { Service } from '../service.ts';
 import {
   Deployment,

@@ -2,11 +2,11 @@
 
 import { z } from '@hono/zod-openapi';
 import { coverageOf } from '../../approval/coverage.ts';
+import { movesOf } from '../../later-checks/slot-check.ts';
 import { occupiedNodes } from '../../model/snapshot/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { remainingSlots } from '../../planning/remaining-moves.ts';
 import type { Solved } from '../../planning/solve-request.ts';
-import { movesOf } from '../../rules/slot-check.ts';
 import { mayHaveRun } from '../../store/deployment-plans.ts';
 import type { Found } from './change.ts';
 

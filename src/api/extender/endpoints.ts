@@ -17,10 +17,10 @@ import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
 import { noSuch } from '../http/problem.ts';
 import { storeOf } from '../http/store.ts';
 import { jsonBody, jsonResponse, operation, pathId } from '../openapi/operation.ts';
+import { PageQuery, pageHandler, pageResponses } from '../openapi/pages.ts';
 import type { Service } from '../service.ts';
 
 const ExtenderRequest = z

@@ -5,7 +5,7 @@ import { Snapshot } from '../../model/snapshot.ts';
 import { PlanningSettings } from '../../planning/settings/definition.ts';
 import { required } from '../../planning/settings/text.ts';
 import { jsonContent } from '../openapi/operation.ts';
-import { SnapshotRequest } from '../snapshots/snapshot-request.ts';
+import { SnapshotRequest } from './snapshot-request.ts';
 
 export type Fields = Readonly<Record<string, z.ZodType>>;
 

@@ -5,9 +5,9 @@ import { listDeliveries } from '../../store/subscriptions.ts';
 import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
 import { storeOf } from '../http/store.ts';
 import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../openapi/pages.ts';
 import type { Service } from '../service.ts';
 import { Delivery, deliveryShown, EXAMPLE_DELIVERY, findSubscription, subscriptionParams } from './format.ts';
 

@@ -18,9 +18,9 @@ import { writeAudited } from '../auth/audit.ts';
 import type { AppEnv } from '../context.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { PageQuery, pageHandler, pageResponses } from '../http/pages.ts';
 import { storeOf } from '../http/store.ts';
 import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import { PageQuery, pageHandler, pageResponses } from '../openapi/pages.ts';
 import type { Service } from '../service.ts';
 import {
   EXAMPLE_SUBSCRIPTION,

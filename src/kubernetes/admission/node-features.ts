@@ -1,8 +1,8 @@
 /** Features that a node's status declares, and without which the scheduler or the kubelet refuses a pod. */
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import type { NodeSelectorTerm } from '../../model/snapshot/node-scheduling.ts';
-import type { ClusterNode } from '../nodes/node.ts';
-import type { ClusterPod } from '../pods/pod.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import type { ClusterPod } from '../objects/pod.ts';
 import { containersIn } from './pod-security.ts';
 
 interface Feature {

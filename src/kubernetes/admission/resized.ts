@@ -2,9 +2,9 @@
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { parseQuantity } from '../../model/quantity.ts';
 import { CPU_BOOST_MARK, MEMORY_RESIZER_MARKS, VPA_MARKS } from '../input/webhook-marks.ts';
-import type { Reason } from '../pins/reasons.ts';
-import type { ClusterPod } from '../pods/pod.ts';
-import type { Owner } from '../workloads/owners.ts';
+import type { Owner } from '../objects/owners.ts';
+import type { Reason } from '../objects/pin-reasons.ts';
+import type { ClusterPod } from '../objects/pod.ts';
 import { containersIn } from './pod-security.ts';
 import { controlsLimit } from './vpa.ts';
 

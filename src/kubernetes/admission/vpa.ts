@@ -3,11 +3,11 @@ import type { PodSpec } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { minBigint } from '../../model/decimal.ts';
 import { parseQuantity } from '../../model/quantity.ts';
-import { claimed } from '../groups/node-pool.ts';
 import { type Amounts, NO_AMOUNTS } from '../input/amounts.ts';
 import { resizesNewPods } from '../input/usage-objects.ts';
-import { limitsOf, templateRequests } from '../pods/container-requests.ts';
-import type { ClusterPod } from '../pods/pod.ts';
+import { limitsOf, templateRequests } from '../objects/container-requests.ts';
+import { claimed } from '../objects/node-pool.ts';
+import type { ClusterPod } from '../objects/pod.ts';
 
 export class VerticalAutoscalers {
   readonly #byTarget: ReadonlyMap<string, readonly JsonRecord[]>;

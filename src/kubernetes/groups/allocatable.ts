@@ -9,7 +9,7 @@ import { lowestPodLimit } from '../machines/aws.ts';
 import { builtInType } from '../machines/built-in.ts';
 import type { Cloud } from '../machines/machine-type.ts';
 import { cloudOfType, diskKindsOf, familyOf } from '../machines/names.ts';
-import type { ClusterNode } from '../nodes/node.ts';
+import type { ClusterNode } from '../objects/node.ts';
 import { GPU, type InstanceType, MEBIBYTE } from './instance-types.ts';
 
 const STORAGE = 'ephemeral-storage';

@@ -1,11 +1,11 @@
 /** Finds the nodes beside which an autoscaler adds more. */
 import { ReadError } from '../../input/read-error.ts';
 import { type JsonRecord, recordAt } from '../../input/record.ts';
-import type { ClusterNode } from '../nodes/node.ts';
+import { nodeTemplates } from '../nodes/group-templates.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import { NODE_POOL } from '../objects/node-pool.ts';
 import { fittingCount } from './limits.ts';
 import { autoscalerGroups, isInGroup } from './minimums.ts';
-import { NODE_POOL } from './node-pool.ts';
-import { nodeTemplates } from './templates.ts';
 
 /** A group that cannot be matched to Cluster Autoscaler's status counts as fixed, which is the safe side. */
 export function isAutoscaled(groups: readonly JsonRecord[]): (node: ClusterNode) => boolean {

@@ -6,10 +6,10 @@ import { GROUP_LABELS } from '../../model/snapshot/node-groups.ts';
 import { byName } from '../../model/snapshot/placement.ts';
 import type { CAPACITY_TYPES } from '../../model/snapshot/spot.ts';
 import type { Node, Snapshot } from '../../model/snapshot.ts';
-import { LABELS } from '../pins/annotations.ts';
+import { LABELS } from '../input/annotations.ts';
+import { groupOfNode } from '../nodes/group-templates.ts';
+import { NODE_POOL } from '../objects/node-pool.ts';
 import { sizeAfter } from './minimums.ts';
-import { NODE_POOL } from './node-pool.ts';
-import { groupOfNode } from './templates.ts';
 
 /** The nodes of one type, zone and purchase option in a node group. */
 export interface NodeGroupChange {

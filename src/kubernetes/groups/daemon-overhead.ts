@@ -4,14 +4,14 @@ import { recordAt, recordsIn } from '../../input/record.ts';
 import { untolerated } from '../../model/scheduling/node-selection.ts';
 import type { NodeSelectorRequirement, Toleration } from '../../model/snapshot/node-scheduling.ts';
 import { type Amounts, larger, NO_AMOUNTS, ONE, plus } from '../input/amounts.ts';
-import type { ClusterNode } from '../nodes/node.ts';
-import { runningRequests, templateRequests } from '../pods/container-requests.ts';
-import { isDaemonPod, isStaticPod } from '../pods/daemons.ts';
-import { readDemands } from '../scheduling/node-demands.ts';
+import type { NodeTemplate } from '../nodes/group-templates.ts';
+import { runningRequests, templateRequests } from '../objects/container-requests.ts';
+import { isDaemonPod, isStaticPod } from '../objects/daemons.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import { readDemands } from '../objects/node-demands.ts';
+import { claimed } from '../objects/node-pool.ts';
 import { Warnings } from '../warnings.ts';
-import { claimed } from './node-pool.ts';
 import { labelTerms, type NewLabels, verdictOfTerms } from './sites.ts';
-import type { NodeTemplate } from './templates.ts';
 
 /** A DaemonSet, or the static pods or other per-node pods of one name. */
 export interface Daemon {

@@ -7,13 +7,13 @@ import { GROUP_LABELS } from '../../model/snapshot/node-groups.ts';
 import { byName, sortedRecord } from '../../model/snapshot/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { type Amounts, larger, NO_AMOUNTS } from '../input/amounts.ts';
-import { gpuCards } from '../nodes/gpu-sharing.ts';
-import type { ClusterNode } from '../nodes/node.ts';
-import { labelsAskedFor } from '../nodes/snapshot-nodes.ts';
+import { typeLabelPrefix } from '../machines/type-labels.ts';
+import { gpuCards } from '../objects/gpu-sharing.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import { labelsAskedFor } from '../snapshot/snapshot-nodes.ts';
 import type { Daemon } from './daemon-overhead.ts';
 import { amountsOf, type Hardware, hardwareOfNodes, likelyMachine, machineOf } from './hardware.ts';
 import { GPU } from './instance-types.ts';
-import { typeLabelPrefix } from './type-labels.ts';
 
 /** The labels by which offers and prices know a machine's type, platform, place and purchase option. */
 const MACHINE_LABEL = new RegExp(

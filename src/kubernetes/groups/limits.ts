@@ -1,6 +1,6 @@
 import type { OpenablePool } from '../../model/snapshot/node-groups.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
-import type { NodeTemplate } from './templates.ts';
+import type { NodeTemplate } from '../nodes/group-templates.ts';
 
 /** One instance type in one zone of one node group. */
 export interface Offer {

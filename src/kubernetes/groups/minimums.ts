@@ -4,11 +4,11 @@ import { parseYaml } from '../../input/yaml.ts';
 import { isInPool } from '../../model/options/pools.ts';
 import { GROUP_LABELS, type Pool } from '../../model/snapshot/node-groups.ts';
 import { byName } from '../../model/snapshot/placement.ts';
+import { LABELS } from '../input/annotations.ts';
 import { groupsInFlags } from '../input/autoscaler-flags.ts';
-import type { ClusterNode } from '../nodes/node.ts';
-import { LABELS } from '../pins/annotations.ts';
-import { NODE_POOL } from './node-pool.ts';
-import { commonLabels } from './templates.ts';
+import { commonLabels } from '../nodes/group-templates.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import { NODE_POOL } from '../objects/node-pool.ts';
 
 const STATUS_COMMAND =
   'kubectl get cm -A --field-selector metadata.name=cluster-autoscaler-status -o json >> dump.json';

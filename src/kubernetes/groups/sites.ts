@@ -5,13 +5,19 @@ import { podDemands } from '../../model/scheduling/pod-selection.ts';
 import type { NodeSelectorRequirement } from '../../model/snapshot/node-scheduling.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { memoized } from '../../model/values/memoized.ts';
+import { LABELS } from '../input/annotations.ts';
 import { familyOf } from '../machines/names.ts';
-import { type ClusterNode, locationOf } from '../nodes/node.ts';
-import { LABELS } from '../pins/annotations.ts';
+import {
+  derivedLabel,
+  GPU_LABEL,
+  type LabelValue,
+  typeLabelPrefix,
+  UNKNOWN,
+} from '../machines/type-labels.ts';
+import { archOf, type NodeTemplate, purchaseOption } from '../nodes/group-templates.ts';
+import { type ClusterNode, locationOf } from '../objects/node.ts';
+import { CAPACITY_TYPE, customLabelValues } from '../objects/node-pool.ts';
 import type { InstanceType } from './instance-types.ts';
-import { CAPACITY_TYPE, customLabelValues } from './node-pool.ts';
-import { archOf, type NodeTemplate, purchaseOption } from './templates.ts';
-import { derivedLabel, GPU_LABEL, type LabelValue, typeLabelPrefix, UNKNOWN } from './type-labels.ts';
 
 /** One zone, platform, purchase option and choice of custom labels. */
 export interface Site extends Pick<ClusterNode, 'region' | 'zone' | 'os'> {

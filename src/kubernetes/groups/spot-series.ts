@@ -1,5 +1,5 @@
 import { googleSeriesOf, specialKindOf } from '../machines/names.ts';
-import type { ClusterNode } from '../nodes/node.ts';
+import type { ClusterNode } from '../objects/node.ts';
 import { isGpuNode } from './instance-types.ts';
 
 /**

@@ -5,7 +5,7 @@ import { HOSTNAME } from '../../model/scheduling/pod-selection.ts';
 import type { NodeSelectorRequirement } from '../../model/snapshot/node-scheduling.ts';
 import { selectorText } from '../input/load-balancers.ts';
 import { selectingKindOf } from '../input/selecting-kinds.ts';
-import type { ClusterNode } from './node.ts';
+import type { ClusterNode } from '../objects/node.ts';
 import { selectorIn } from './node-filter.ts';
 
 type Selector = readonly NodeSelectorRequirement[];

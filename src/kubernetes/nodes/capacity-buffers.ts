@@ -4,14 +4,14 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { mismatchOf } from '../../model/scheduling/node-selection.ts';
 import type { PlannedPlaces } from '../../model/warnings/future-places.ts';
-import { claimed } from '../groups/node-pool.ts';
 import type { AddOns } from '../input/add-ons.ts';
 import { NO_AMOUNTS, ONE } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
-import { type ClusterPod, readPod } from '../pods/pod.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import { claimed } from '../objects/node-pool.ts';
+import { type ClusterPod, readPod } from '../objects/pod.ts';
 import { Warnings } from '../warnings.ts';
 import type { FuturePlaces } from './future-places.ts';
-import type { ClusterNode } from './node.ts';
 import type { Overhead } from './overhead.ts';
 
 export interface Sources {

@@ -2,9 +2,9 @@
 import { recordAt, recordsIn } from '../../input/record.ts';
 import { type Devices, MAX_DEVICES } from '../../model/snapshot/devices.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
-import type { ClusterPod } from '../pods/pod.ts';
-import { isGpuShare } from './gpu-sharing.ts';
-import type { ClusterNode } from './node.ts';
+import { isGpuShare } from '../objects/gpu-sharing.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import type { ClusterPod } from '../objects/pod.ts';
 
 const ALIYUN = { memory: 'aliyun.com/gpu-mem', count: 'aliyun.com/gpu-count' };
 const HAMI = { slots: 'nvidia.com/gpu', memory: 'nvidia.com/gpumem', cores: 'nvidia.com/gpucores' };

@@ -2,10 +2,10 @@ import { distinct } from '../../model/scheduling/canonical-selection.ts';
 import type { NodeSelectorRequirement, NodeSelectorTerm } from '../../model/snapshot/node-scheduling.ts';
 import { byName } from '../../model/snapshot/placement.ts';
 import type { Amounts } from '../input/amounts.ts';
+import { LABELS } from '../input/annotations.ts';
 import { familyOf } from '../machines/names.ts';
-import { LABELS } from '../pins/annotations.ts';
-import type { NodeDemands } from '../scheduling/node-demands.ts';
-import type { ClusterNode } from './node.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import type { NodeDemands } from '../objects/node-demands.ts';
 
 const GPU_RESOURCE = /\/(gpu(\.shared)?|tpu|neuron(core|device)?)$/;
 const MODEL_LABEL =

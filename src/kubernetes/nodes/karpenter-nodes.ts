@@ -1,9 +1,9 @@
 import { recordAt } from '../../input/record.ts';
-import { activeBudget, budgetsFor, replacementCause } from '../groups/disruption.ts';
-import { isFrozen, NODE_POOL } from '../groups/node-pool.ts';
 import type { AddOns } from '../input/add-ons.ts';
+import { activeBudget, budgetsFor, replacementCause } from '../objects/disruption.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import { isFrozen, NODE_POOL } from '../objects/node-pool.ts';
 import type { Warnings } from '../warnings.ts';
-import type { ClusterNode } from './node.ts';
 
 /**
  * Keeps the nodes of frozen NodePools, and closes those that Karpenter is about to replace.

@@ -7,14 +7,14 @@ import { retained } from '../../model/scheduling/retentions.ts';
 import { byName, occupiedNodes } from '../../model/snapshot/placement.ts';
 import { withFacts } from '../../model/snapshot/with-facts.ts';
 import type { Node, Snapshot, Workload } from '../../model/snapshot.ts';
-import { groupOfNode } from '../groups/templates.ts';
+import { EXCLUDED, REMOVABLE } from '../input/annotations.ts';
 import { isUnassigned } from '../input/load-balancers.ts';
-import { balancedRegions, cloudRegions } from '../machines/cloud-regions.ts';
-import { EXCLUDED, REMOVABLE } from '../pins/annotations.ts';
-import { pinCodesOf, TEMPORARY_PINS } from '../pins/reasons.ts';
+import { balancedRegions, cloudRegions } from '../objects/cloud-regions.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import { pinCodesOf, TEMPORARY_PINS } from '../objects/pin-reasons.ts';
+import { isStartupTaint } from '../objects/starting.ts';
 import { isReleased } from './daemon-nodes.ts';
-import type { ClusterNode } from './node.ts';
-import { isStartupTaint } from './starting.ts';
+import { groupOfNode } from './group-templates.ts';
 
 /** Kubernetes, clouds, autoscalers and runs set these for a node's state. Users put their own under `node.kubernetes.io/` too. */
 const STATE_TAINT =

@@ -9,12 +9,12 @@ import { meets, mismatchOf } from '../../model/scheduling/node-selection.ts';
 import { HOSTNAME } from '../../model/scheduling/pod-selection.ts';
 import type { NodeSelectorRequirement, NodeSelectorTerm } from '../../model/snapshot/node-scheduling.ts';
 import type { Dump } from '../input/dump.ts';
-import type { ClusterPod } from '../pods/pod.ts';
-import type { NodeDemands } from '../scheduling/node-demands.ts';
-import type { Owner } from '../workloads/owners.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import type { NodeDemands } from '../objects/node-demands.ts';
+import type { Owner } from '../objects/owners.ts';
+import type { ClusterPod } from '../objects/pod.ts';
 import { daemonTemplate } from './balancers.ts';
 import { withValues } from './entry-nodes.ts';
-import type { ClusterNode } from './node.ts';
 
 const OS = /^(beta\.)?kubernetes\.io\/os$/;
 

@@ -2,9 +2,9 @@ import { maxBigint } from '../../model/decimal.ts';
 import { unitsOf } from '../../model/quantity.ts';
 import { portsConflict, type TakenPort, takenPort } from '../../model/scheduling/host-ports.ts';
 import { type Amounts, NO_AMOUNTS, plus } from '../input/amounts.ts';
-import type { ClusterPod } from '../pods/pod.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import type { ClusterPod } from '../objects/pod.ts';
 import type { Warnings } from '../warnings.ts';
-import type { ClusterNode } from './node.ts';
 
 /** Pods that use capacity but do not block node removal: daemon, static, terminating and nominated pods. */
 export class Overhead {

@@ -10,10 +10,10 @@ import { BORDER, REGION_SIDE } from '../../model/scheduling/borders.ts';
 import { requiredTerms } from '../../model/scheduling/node-selection.ts';
 import { byName, countsOf } from '../../model/snapshot/placement.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
-import { type CloudRegion, cloudRegions, statedPlace } from '../machines/cloud-regions.ts';
-import { both } from '../scheduling/node-demands.ts';
-import type { ClusterNode } from './node.ts';
-import { retentionOf } from './retention.ts';
+import { type CloudRegion, cloudRegions, statedPlace } from '../objects/cloud-regions.ts';
+import type { ClusterNode } from '../objects/node.ts';
+import { both } from '../objects/node-demands.ts';
+import { retentionOf } from '../objects/retention.ts';
 
 /** The side of all machines outside AWS, Azure and Google Cloud. Pods move freely among those. */
 const ELSEWHERE = 'other';

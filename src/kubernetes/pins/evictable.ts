@@ -1,9 +1,9 @@
 /** The pins that the option `restarts: evictable` waives. */
 
-import { isReplicated, ownerOf, type PlacedPod } from '../pods/placed-pod.ts';
-import type { ClusterPod } from '../pods/pod.ts';
-import { hasPrimaryLabel } from '../pods/roles.ts';
-import type { Reason } from './reasons.ts';
+import type { Reason } from '../objects/pin-reasons.ts';
+import type { ClusterPod } from '../objects/pod.ts';
+import { hasPrimaryLabel } from '../objects/roles.ts';
+import { isReplicated, ownerOf, type PlacedPod } from '../scheduling/placed-pod.ts';
 
 /** An emptyDir with such a name holds a database's files or a runner's job, whatever the pod's claims hold. */
 const NO_SCRATCH = /^(data|work)(dir|space)?([-_]|$)/;

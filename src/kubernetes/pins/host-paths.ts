@@ -2,8 +2,8 @@
 
 import type { NodeSelectorTerm } from '../../model/snapshot/node-scheduling.ts';
 import { memoized } from '../../model/values/memoized.ts';
-import type { ClusterPod, HostPath } from '../pods/pod.ts';
-import type { Reason } from './reasons.ts';
+import type { Reason } from '../objects/pin-reasons.ts';
+import type { ClusterPod, HostPath } from '../objects/pod.ts';
 
 /** Certificates and the time zone, which every node's image has. */
 const SYSTEM_FILES =

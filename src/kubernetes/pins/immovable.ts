@@ -1,6 +1,6 @@
 import { byName } from '../../model/snapshot/placement.ts';
-import { keyOf, type PlacedWorkload } from '../workloads/workloads.ts';
-import { aboutReason, type Reason, type ReasonCode } from './reasons.ts';
+import { aboutReason, type Reason, type ReasonCode } from '../objects/pin-reasons.ts';
+import { keyOf, type PlacedWorkload } from '../snapshot/workloads.ts';
 
 /** Why replicas of a workload stay where they are. */
 export interface Immovable {

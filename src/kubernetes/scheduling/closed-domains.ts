@@ -3,7 +3,7 @@ import { LIMITS } from '../../model/limits.ts';
 import type { NodeSelectorTerm } from '../../model/snapshot/node-scheduling.ts';
 import { byName } from '../../model/snapshot/placement.ts';
 import type { Dump } from '../input/dump.ts';
-import type { ClusterPod } from '../pods/pod.ts';
+import type { ClusterPod } from '../objects/pod.ts';
 
 /** Topology domains that a pod cannot enter while a terminating pod that matches its anti-affinity is still there. */
 export class ClosedDomains {

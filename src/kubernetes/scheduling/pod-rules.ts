@@ -7,15 +7,15 @@ import type {
   WeightedPodAffinityTerm,
 } from '../../model/snapshot/pod-scheduling.ts';
 import type { Dump } from '../input/dump.ts';
-import { Namespaces } from '../namespaces/namespaces.ts';
-import type { Reason, ReasonCode } from '../pins/reasons.ts';
-import type { ClusterPod } from '../pods/pod.ts';
-import type { PodsByLabels } from '../pods/pods-by-labels.ts';
+import type { Selector } from '../objects/label-selector.ts';
+import type { Reason, ReasonCode } from '../objects/pin-reasons.ts';
+import type { ClusterPod } from '../objects/pod.ts';
+import type { PodSpread } from '../objects/pod-spread.ts';
+import type { PodTerm } from '../objects/pod-terms.ts';
+import type { PodsByLabels } from '../objects/pods-by-labels.ts';
+import type { PreferredTerm } from '../objects/preferences.ts';
 import { ClosedDomains } from './closed-domains.ts';
-import type { Selector } from './label-selector.ts';
-import type { PodSpread } from './pod-spread.ts';
-import type { PodTerm } from './pod-terms.ts';
-import type { PreferredTerm } from './preferences.ts';
+import { Namespaces } from './namespaces.ts';
 
 /** A replica's labels and required pod rules, in the snapshot's format. */
 export interface PodRules {

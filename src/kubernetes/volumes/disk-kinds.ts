@@ -2,9 +2,9 @@
 import { recordAt } from '../../input/record.ts';
 import type { NodeSelectorTerm } from '../../model/snapshot/node-scheduling.ts';
 import { byName } from '../../model/snapshot/placement.ts';
+import { LABELS } from '../input/annotations.ts';
 import { diskKindsOf } from '../machines/names.ts';
-import type { ClusterNode } from '../nodes/node.ts';
-import { LABELS } from '../pins/annotations.ts';
+import type { ClusterNode } from '../objects/node.ts';
 
 const GKE_LABEL = 'disk-type.gke.io/';
 /** The classes that GKE and AKS install, for dumps without StorageClasses. */

@@ -1,10 +1,10 @@
 /** Nothing shows that an only replica can share its files with a copy of itself, so it must stop before it moves. */
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import { MOVABLE } from '../input/annotations.ts';
 import type { Dump } from '../input/dump.ts';
-import { MOVABLE } from '../pins/annotations.ts';
-import type { ClusterPod } from '../pods/pod.ts';
-import type { Owner } from '../workloads/owners.ts';
-import { sharedSourceOf } from './shared-sources.ts';
+import { sharedSourceOf } from '../input/shared-sources.ts';
+import type { Owner } from '../objects/owners.ts';
+import type { ClusterPod } from '../objects/pod.ts';
 
 export function isOnlyWriter({ object, namespace }: ClusterPod, owner: Owner, dump: Dump): boolean {
   if (owner.scale?.replicas !== 1 || owner.isRecreated || owner.isOptedIn) return false;

@@ -5,7 +5,7 @@ import {
   REASON_CODES,
   type ReasonCode,
   remedyFor,
-} from '../../kubernetes/pins/reasons.ts';
+} from '../../kubernetes/objects/pin-reasons.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Replica } from '../../model/replicas/replicas.ts';
 import { forbiddenRestarts, staysAsPrimary } from '../../model/snapshot/restarts.ts';

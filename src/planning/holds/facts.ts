@@ -1,7 +1,7 @@
 /** A snapshot's affinities include derived terms, and its nodes lack most labels. Patches need both as the cluster has them. */
 
 import { recordAt } from '../../input/record.ts';
-import type { ClusterNode } from '../../kubernetes/nodes/node.ts';
+import type { ClusterNode } from '../../kubernetes/objects/node.ts';
 import { workloadsByOwner } from '../../model/replicas/owners.ts';
 import { type HoldFacts, PodTemplate } from '../../model/snapshot/cluster-facts.ts';
 import { INSTANCE_LABELS } from '../../model/snapshot/instances.ts';

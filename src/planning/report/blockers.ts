@@ -1,4 +1,4 @@
-import { REMOVABLE } from '../../kubernetes/pins/annotations.ts';
+import { REMOVABLE } from '../../kubernetes/input/annotations.ts';
 import {
   aboutReason,
   hasOnlyDeletedDisks,
@@ -6,7 +6,7 @@ import {
   REASON_CODES,
   type ReasonCode,
   remedyFor,
-} from '../../kubernetes/pins/reasons.ts';
+} from '../../kubernetes/objects/pin-reasons.ts';
 import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';

@@ -1,8 +1,8 @@
 /** What a report says about the nodes that outside traffic keeps in use. */
 
+import { REMOVABLE } from '../../kubernetes/input/annotations.ts';
 import { ANNOUNCER_NAMES } from '../../kubernetes/nodes/balancers.ts';
-import { UNREAD_LABEL } from '../../kubernetes/nodes/service-nodes.ts';
-import { REMOVABLE } from '../../kubernetes/pins/annotations.ts';
+import { UNREAD_LABEL } from '../../kubernetes/pins/service-nodes.ts';
 import type { Plan } from '../../model/plan.ts';
 import { unreachedNodes } from '../../model/scheduling/borders.ts';
 import { needsOf, retentions } from '../../model/scheduling/retentions.ts';

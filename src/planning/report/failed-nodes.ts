@@ -1,6 +1,6 @@
 /** What a report says about nodes that are not Ready: where their pods go, and which part of the saving they are. */
 
-import { remedyFor } from '../../kubernetes/pins/reasons.ts';
+import { remedyFor } from '../../kubernetes/objects/pin-reasons.ts';
 import { nodesToRemove } from '../../model/plan/removable.ts';
 import { ownerKey, ownerOfPart, workloadsByOwner } from '../../model/replicas/owners.ts';
 import { countsOf, occupiedNodes } from '../../model/snapshot/placement.ts';

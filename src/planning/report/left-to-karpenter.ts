@@ -1,7 +1,7 @@
 /** What it would cost to turn off Karpenter's consolidation, which evicts pods that Restow leaves in place. */
 
-import { NODE_POOL } from '../../kubernetes/groups/node-pool.ts';
-import { pinCodesOf, TEMPORARY_PINS } from '../../kubernetes/pins/reasons.ts';
+import { NODE_POOL } from '../../kubernetes/objects/node-pool.ts';
+import { pinCodesOf, TEMPORARY_PINS } from '../../kubernetes/objects/pin-reasons.ts';
 import { minBigint } from '../../model/decimal.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import type { PlanRequest } from '../../model/read-request.ts';

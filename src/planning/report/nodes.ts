@@ -1,4 +1,4 @@
-import { LABELS } from '../../kubernetes/pins/annotations.ts';
+import { LABELS } from '../../kubernetes/input/annotations.ts';
 import { formatMoney, money } from '../../model/decimal.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { isInPool } from '../../model/options/pools.ts';

@@ -1,7 +1,7 @@
 /** Says who removes the nodes of a plan, and which daemons go with them. */
 
-import { NODE_POOL } from '../../kubernetes/groups/node-pool.ts';
-import { groupOfNode } from '../../kubernetes/groups/templates.ts';
+import { groupOfNode } from '../../kubernetes/nodes/group-templates.ts';
+import { NODE_POOL } from '../../kubernetes/objects/node-pool.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { nodesToRemove } from '../../model/plan/removable.ts';
 import type { Plan } from '../../model/plan.ts';

@@ -1,7 +1,7 @@
 /** Warns of what a plan makes more fragile, and names the option that avoids it. */
 
-import { NODE_POOL } from '../../kubernetes/groups/node-pool.ts';
-import { groupOfNode } from '../../kubernetes/groups/templates.ts';
+import { groupOfNode } from '../../kubernetes/nodes/group-templates.ts';
+import { NODE_POOL } from '../../kubernetes/objects/node-pool.ts';
 import { setbacksOf } from '../../model/advice/setbacks.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName } from '../../model/snapshot/placement.ts';

@@ -1,6 +1,6 @@
 /** The further steps of a report: what each allows, needs and risks. */
 
-import { NODE_POOL } from '../../kubernetes/groups/node-pool.ts';
+import { NODE_POOL } from '../../kubernetes/objects/node-pool.ts';
 import { SPOT_SERIES } from '../../kubernetes/warnings.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { openedIn } from '../../model/options/openable.ts';

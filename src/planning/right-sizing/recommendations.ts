@@ -5,7 +5,7 @@
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { isOomKilled } from '../../kubernetes/input/prune.ts';
 import { resizesNewPods } from '../../kubernetes/input/usage-objects.ts';
-import { latestTime } from '../../kubernetes/pods/do-not-disrupt.ts';
+import { latestTime } from '../../kubernetes/objects/do-not-disrupt.ts';
 import type { ResizeSource } from '../../model/snapshot/resizes.ts';
 import { parseTimestamp } from '../../model/values/timestamp.ts';
 import type { ObjectIndex } from '../object-index.ts';

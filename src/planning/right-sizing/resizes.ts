@@ -3,7 +3,7 @@ import type { HorizontalPodAutoscaler } from 'kubernetes-types/autoscaling/v2';
 import type { Container, PodSpec } from 'kubernetes-types/core/v1';
 import { recordAt, recordsIn } from '../../input/record.ts';
 import { declaredMemory } from '../../kubernetes/input/declared-memory.ts';
-import { effectiveRequests } from '../../kubernetes/pods/effective-requests.ts';
+import { effectiveRequests } from '../../kubernetes/objects/effective-requests.ts';
 import { maxBigint, minBigint } from '../../model/decimal.ts';
 import { formatUnits, parseQuantity, resourceUnits, unitsOf } from '../../model/quantity.ts';
 import type { Resize, RightSizing } from '../../model/snapshot/resizes.ts';

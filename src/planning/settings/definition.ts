@@ -1,6 +1,6 @@
 /** The one definition of planning settings. Flags, query parameters, form fields and JSON Schemas derive from it. */
 import { z } from 'zod';
-import { SETTINGS as CONVERSION } from '../../kubernetes/input/settings.ts';
+import { SETTINGS as CONVERSION } from '../../kubernetes/settings.ts';
 import { ROLES, type Role } from '../../model/options/roles.ts';
 import { Options } from '../../model/options.ts';
 import { Money } from '../../model/values/amounts.ts';

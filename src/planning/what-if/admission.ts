@@ -1,6 +1,6 @@
 /** A new pod as the API server stores it: with defaults, a priority, and the sidecars that running pods show. */
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
-import { isLive } from '../../kubernetes/pods/live.ts';
+import { isLive } from '../../kubernetes/objects/live.ts';
 import { type Change, containersOf, isBound, requestsOf, templateOf } from './changes.ts';
 import { metadataOf, namespaceOf, type Objects } from './manifests.ts';
 

@@ -1,7 +1,7 @@
 /** What each manifest does to the pods of the cluster: how many it wants, and how they replace the running ones. */
 import { ReadError } from '../../input/read-error.ts';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
-import { isLive } from '../../kubernetes/pods/live.ts';
+import { isLive } from '../../kubernetes/objects/live.ts';
 import { parseQuantity } from '../../model/quantity.ts';
 import { isRecord } from '../../model/values/records.ts';
 import { keyOf, metadataOf, namespaceOf, type Objects } from './manifests.ts';

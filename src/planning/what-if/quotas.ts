@@ -1,8 +1,8 @@
 /** The new pods that a ResourceQuota or a LimitRange refuses. */
 
 import { type JsonRecord, recordAt } from '../../input/record.ts';
-import { namespaceLimits } from '../../kubernetes/namespaces/new-pods.ts';
-import { isLive } from '../../kubernetes/pods/live.ts';
+import { namespaceLimits } from '../../kubernetes/admission/new-pods.ts';
+import { isLive } from '../../kubernetes/objects/live.ts';
 import { maxBigint, minBigint } from '../../model/decimal.ts';
 import type { Change } from './changes.ts';
 import { namespaceOf, type Objects } from './manifests.ts';

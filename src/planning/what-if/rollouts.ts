@@ -8,7 +8,7 @@ import type { PendingPods, Room } from '../../model/problem/room-form.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toProblem } from '../../model/to-problem.ts';
-import { Rng } from '../../solver/rng.ts';
+import { Rng } from '../../solver/core/rng.ts';
 import { PodFilters } from '../../solver/room/pod-filters.ts';
 import { AT_ONCE, type Pace } from './changes.ts';
 

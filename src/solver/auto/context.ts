@@ -1,15 +1,15 @@
 import { type HostPool, hostPoolsOf } from '../../model/problem/host-pools.ts';
 import { hasDemands, hasLatencyLimits, type Problem } from '../../model/problem.ts';
-import type { Engine } from '../highs.ts';
+import type { Engine } from '../core/highs.ts';
+import type { Strategy } from '../core/strategy.ts';
+import { hasPlacementCosts } from '../costs/levels.ts';
 import { unlessTooLarge } from '../ilp/attempt.ts';
 import { PlacementModel } from '../ilp/placement-model.ts';
-import { hasPlacementCosts } from '../levels.ts';
-import { hasFinalRules, withoutFinalRules } from '../objective.ts';
-import type { Strategy } from '../strategy.ts';
+import { hasFinalRules, withoutFinalRules } from '../objective/objective.ts';
+import { relaxedModel, type SelectionModel, selectionModel } from '../selection/master.ts';
+import type { Pool } from '../selection/pools.ts';
 import { type Cells, cellsOf } from './locations/cells.ts';
 import { type Replicas, replicasOf } from './packing/replicas.ts';
-import { relaxedModel, type SelectionModel, selectionModel } from './selection/master.ts';
-import type { Pool } from './selection/pools.ts';
 import type { State } from './state.ts';
 import { PLACEMENT, SMALL } from './tuning.ts';
 

@@ -1,5 +1,5 @@
-import { boundsWithFinalRules } from '../objective.ts';
-import type { Strategy } from '../strategy.ts';
+import type { Strategy } from '../core/strategy.ts';
+import { boundsWithFinalRules } from '../objective/objective.ts';
 import type { Context, StageEnd } from './context.ts';
 import { offer, raiseBounds, type State } from './state.ts';
 

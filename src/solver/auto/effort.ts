@@ -1,5 +1,5 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
-import { hasFinalRules, hasFixedFleet } from '../objective.ts';
+import { hasFinalRules, hasFixedFleet } from '../objective/objective.ts';
 import {
   BUDGET,
   type Budget,

@@ -1,10 +1,10 @@
 /** The phase `enumerate`: the proof for tiny problems with final rules or local routes, which `exact` and `ilp` do not know. */
 import { mayArrive, type Problem, released, type Schedule } from '../../model/problem.ts';
-import { better, evaluate, isProved, levelsOf, type Score } from '../levels.ts';
-import { leastSpare, scoreOf } from '../objective.ts';
-import { EMPTY_SCHEDULE, type ScheduleRow, toSchedule } from '../schedule.ts';
+import { EMPTY_SCHEDULE, type ScheduleRow, toSchedule } from '../core/schedule.ts';
+import type { Task } from '../core/task.ts';
+import { better, evaluate, isProved, levelsOf, type Score } from '../costs/levels.ts';
+import { leastSpare, scoreOf } from '../objective/objective.ts';
 import { isFeasible } from '../state/feasibility.ts';
-import type { Task } from '../task.ts';
 import type { Context, StageEnd } from './context.ts';
 import type { Replicas } from './packing/replicas.ts';
 import { offer, raiseBounds, type State } from './state.ts';

@@ -6,18 +6,18 @@
 import { poolNameOf } from '../../model/options/openable.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { LesserRequest, Problem, Schedule } from '../../model/problem.ts';
-import { levelsOf } from '../levels.ts';
-import { type NamedMove, namedMoves, scheduleIn } from '../named-moves.ts';
-import { isPreferred, scoreOf } from '../objective.ts';
-import { isOver, nextStep } from '../run-strategy.ts';
-import { rowsOf } from '../schedule.ts';
+import { type NamedMove, namedMoves, scheduleIn } from '../core/named-moves.ts';
+import { rowsOf } from '../core/schedule.ts';
+import type { Strategy } from '../core/strategy.ts';
+import type { Task } from '../core/task.ts';
+import { withCertainRules } from '../core/unopened-domains.ts';
+import { levelsOf } from '../costs/levels.ts';
+import { isPreferred, scoreOf } from '../objective/objective.ts';
+import { isOver, nextStep } from '../run/run-strategy.ts';
+import { selectAmongCases, selectionWork } from '../selection/branch-and-bound.ts';
+import { FINAL_RULES_WORK } from '../selection/tuning.ts';
 import { isFeasible } from '../state/feasibility.ts';
-import type { Strategy } from '../strategy.ts';
-import type { Task } from '../task.ts';
-import { withCertainRules } from '../unopened-domains.ts';
 import type { Context, StageEnd } from './context.ts';
-import { selectAmongCases, selectionWork } from './selection/branch-and-bound.ts';
-import { FINAL_RULES_WORK } from './selection/tuning.ts';
 import { bestOf, offer, type State } from './state.ts';
 
 /** The result of a request. */

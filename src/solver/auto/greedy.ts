@@ -1,8 +1,8 @@
 import type { Problem } from '../../model/problem.ts';
-import { priceOf } from '../progress.ts';
-import { Rng } from '../rng.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
-import type { Task } from '../task.ts';
+import { Rng } from '../core/rng.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
+import type { Task } from '../core/task.ts';
+import { priceOf } from '../costs/progress.ts';
 import type { Context, StageEnd } from './context.ts';
 import { drain } from './packing/drain.ts';
 import { sendHome } from './packing/open-close.ts';

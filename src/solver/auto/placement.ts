@@ -1,10 +1,11 @@
 /** The phase `placement`: HiGHS solves `PlacementModel` for a bound, and packing starts from its solution. */
-import { FALSE_BOUND } from '../false-bounds.ts';
+
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
+import { evaluate, isRefuted, levelsOf } from '../costs/levels.ts';
 import { provenValue } from '../ilp/attempt.ts';
 import { limitsOf, withWorkPerCall, workOf } from '../ilp/work.ts';
-import { evaluate, isRefuted, levelsOf } from '../levels.ts';
-import { scoreOf } from '../objective.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { FALSE_BOUND } from '../objective/false-bounds.ts';
+import { scoreOf } from '../objective/objective.ts';
 import type { Context, StageEnd } from './context.ts';
 import { worthOf } from './effort.ts';
 import { gapOf, raiseBounds, type State } from './state.ts';

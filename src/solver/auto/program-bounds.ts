@@ -1,20 +1,20 @@
 /** The stages that tighten the master's bound with a further program on HiGHS. */
 
 import { hasDemands, type Problem } from '../../model/problem.ts';
-import { FALSE_BOUND } from '../false-bounds.ts';
+import { isRefuted, levelsOf, relaxationBounds } from '../costs/levels.ts';
 import { unlessTooLarge } from '../ilp/attempt.ts';
 import { limitsOf, linearLimitsOf, linearWorkOf, workOf } from '../ilp/work.ts';
-import { isRefuted, levelsOf, relaxationBounds } from '../levels.ts';
-import { scoreOf } from '../objective.ts';
+import { FALSE_BOUND } from '../objective/false-bounds.ts';
+import { scoreOf } from '../objective/objective.ts';
+import { selectNodes } from '../selection/branch-and-bound.ts';
+import { regionsOf } from '../selection/call-links.ts';
+import type { Inequality } from '../selection/inequality.ts';
+import { Master } from '../selection/master.ts';
+import { PoolProgram, poolCut } from '../selection/pool-program.ts';
+import { RegionProgram } from '../selection/region-program.ts';
+import { tiedGroupsOf } from '../selection/tied-groups.ts';
+import { TrafficProgram } from '../selection/traffic-program.ts';
 import type { Context, StageEnd } from './context.ts';
-import { selectNodes } from './selection/branch-and-bound.ts';
-import { regionsOf } from './selection/call-links.ts';
-import type { Inequality } from './selection/inequality.ts';
-import { Master } from './selection/master.ts';
-import { PoolProgram, poolCut } from './selection/pool-program.ts';
-import { RegionProgram } from './selection/region-program.ts';
-import { tiedGroupsOf } from './selection/tied-groups.ts';
-import { TrafficProgram } from './selection/traffic-program.ts';
 import { initialAttempts, raiseBounds, type State } from './state.ts';
 import { poolCosts } from './target.ts';
 import { EFFORT, PLACEMENT } from './tuning.ts';

@@ -1,8 +1,8 @@
 import type { Problem } from '../../model/problem.ts';
 import { perObject } from '../../model/values/memoized.ts';
+import type { Strategy } from '../core/strategy.ts';
 import { exact, exactFrom, supports } from '../exact/exact.ts';
 import { ilp, ilpFrom } from '../ilp/index.ts';
-import type { Strategy } from '../strategy.ts';
 import type { Delegation } from './delegate.ts';
 import { placementsOf } from './effort.ts';
 import type { State } from './state.ts';

@@ -3,10 +3,10 @@
  * on the wrong types. It therefore first searches a catalog that fits the limit, and then the whole one.
  */
 import type { Problem } from '../../model/problem.ts';
-import { EMPTY_SCHEDULE, targetsIn } from '../schedule.ts';
-import { inSequence, type Searches, type Turn, turn } from '../sequence.ts';
-import type { Strategy } from '../strategy.ts';
-import { withNodesClosed } from '../type-limit/choose.ts';
+import { withNodesClosed } from '../core/chosen-types.ts';
+import { EMPTY_SCHEDULE, targetsIn } from '../core/schedule.ts';
+import type { Strategy } from '../core/strategy.ts';
+import { inSequence, type Searches, type Turn, turn } from '../objective/sequence.ts';
 import { pipeline } from './pipeline.ts';
 
 /** The shares of the work limit after which the choice of nodes ends, and the search among them. */

@@ -8,9 +8,9 @@ import { withPlacedPods } from '../../model/plan/with-places.ts';
 import type { LesserRequest, Problem, Schedule } from '../../model/problem.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { once } from '../../model/values/memoized.ts';
-import { endStateOf } from '../end-state.ts';
-import { requestProblem } from '../request-problem.ts';
-import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../schedule.ts';
+import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../core/schedule.ts';
+import { endStateOf } from '../objective/end-state.ts';
+import { requestProblem } from './request-problem.ts';
 
 /** @param snapshot in canonical form */
 export function startedRequest(

@@ -1,6 +1,7 @@
 /** How a packing is steered towards the rules about the final placement. `objective.ts` decides whether it keeps them. */
+
+import { done, type Task } from '../core/task.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
-import { done, type Task } from '../task.ts';
 import type { Annealing } from './packing/anneal.ts';
 import { Holdback } from './packing/holdback.ts';
 import type { Packing } from './packing/packing.ts';

@@ -5,11 +5,17 @@
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Floor } from '../../model/problem/forms.ts';
 import type { Problem } from '../../model/problem.ts';
-import { isPreferred } from '../objective.ts';
-import { type Findings, inSequence, type Searches, type Turn, turn } from '../sequence.ts';
-import type { Strategy } from '../strategy.ts';
-import { cutToHints, evenMinimums, type HintedProblem, isHinted, keepsHints } from '../topology-hints.ts';
-import { isWithinGap } from '../within-gap.ts';
+import type { Strategy } from '../core/strategy.ts';
+import { isPreferred } from '../objective/objective.ts';
+import { type Findings, inSequence, type Searches, type Turn, turn } from '../objective/sequence.ts';
+import {
+  cutToHints,
+  evenMinimums,
+  type HintedProblem,
+  isHinted,
+  keepsHints,
+} from '../objective/topology-hints.ts';
+import { isWithinGap } from '../objective/within-gap.ts';
 import { pipeline } from './pipeline.ts';
 
 const MOST_RESTARTS = 3;

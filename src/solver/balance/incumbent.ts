@@ -1,10 +1,10 @@
 /** The best of the equal plans so far, and the slow tests that a changed schedule must pass to replace it. */
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { billOfEnd, endStateOf } from '../end-state.ts';
-import { rankOf, sparesSuffice } from '../objective.ts';
-import { fitsNodes } from '../room/fit-nodes.ts';
-import type { Task } from '../task.ts';
-import { keepsHints } from '../topology-hints.ts';
+import type { Task } from '../core/task.ts';
+import { billOfEnd, endStateOf } from '../objective/end-state.ts';
+import { fitsNodes } from '../objective/fit-nodes.ts';
+import { rankOf, sparesSuffice } from '../objective/objective.ts';
+import { keepsHints } from '../objective/topology-hints.ts';
 import type { Change, Changes } from './changes.ts';
 
 export class Incumbent {

@@ -3,9 +3,9 @@
  * alone, which is cheap. `Changes.reassign` then asks the rules about the few that gain.
  */
 import { mayArrive, type Problem } from '../../model/problem.ts';
-import type { IsFixed } from '../group-finder.ts';
-import type { Rng } from '../rng.ts';
-import { sum } from '../sum.ts';
+import type { IsFixed } from '../core/group-finder.ts';
+import type { Rng } from '../core/rng.ts';
+import { sum } from '../core/sum.ts';
 import type { Changes, Move, Reassignment } from './changes.ts';
 import { type Locality, MISSED_LIMIT } from './locality.ts';
 

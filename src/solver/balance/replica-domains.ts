@@ -1,4 +1,4 @@
-import { lowerBound } from '../order.ts';
+import { lowerBound } from '../core/order.ts';
 
 /** The domain of each replica, such as its node or zone. Memory grows with the replicas, not with the domains. */
 export class ReplicaDomains {

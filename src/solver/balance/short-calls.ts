@@ -1,8 +1,8 @@
 /** The search for a placement with shorter calls (`locality.ts`), in rounds between which it can be stored. */
-import type { IsFixed } from '../group-finder.ts';
-import { hasFinalRules } from '../objective.ts';
-import type { Rng } from '../rng.ts';
-import type { Task } from '../task.ts';
+import type { IsFixed } from '../core/group-finder.ts';
+import type { Rng } from '../core/rng.ts';
+import type { Task } from '../core/task.ts';
+import { hasFinalRules } from '../objective/objective.ts';
 import type { Incumbent } from './incumbent.ts';
 import type { Locality } from './locality.ts';
 import { Proposals } from './proposals.ts';

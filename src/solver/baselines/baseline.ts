@@ -1,6 +1,6 @@
 import type { Move } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
-import type { Strategy } from '../strategy.ts';
+import type { Strategy } from '../core/strategy.ts';
 
 /**
  * Makes a one-iteration strategy for comparisons. Its plan may break rules and is returned with the checker's

@@ -1,5 +1,5 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { type ScheduleRow, toSchedule } from '../schedule.ts';
+import { type ScheduleRow, toSchedule } from '../core/schedule.ts';
 import { baseline } from './baseline.ts';
 import { Scheduler } from './scheduler.ts';
 

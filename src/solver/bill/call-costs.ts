@@ -4,8 +4,8 @@ import { costOfCall } from '../../model/network/communication.ts';
 import type { Traffic } from '../../model/problem/traffic.ts';
 import { isNearer, timeOf } from '../../model/problem/traffic-charges.ts';
 import type { Problem } from '../../model/problem.ts';
-import { type Counts, forEachShare } from '../routing.ts';
-import { sum } from '../sum.ts';
+import { type Counts, forEachShare } from '../core/routing.ts';
+import { sum } from '../core/sum.ts';
 import { nearestOf } from './traffic-costs.ts';
 
 export interface PlacedCall {

@@ -1,6 +1,6 @@
 import type { RoutedCalls } from '../../model/problem/objective-terms.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { placedBy } from '../communication.ts';
+import { placedBy } from './communication.ts';
 
 /** A call as one of its workloads sees it. */
 interface End {

@@ -1,8 +1,8 @@
 import type { LocalRoute } from '../../model/network/routes.ts';
 import type { LocalPrices } from '../../model/problem/objective-terms.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { placedBy, shift } from '../communication.ts';
-import { forEachShare } from '../routing.ts';
+import { forEachShare } from '../core/routing.ts';
+import { placedBy, shift } from './communication.ts';
 
 /** Maintains the cost of calls with a local route. A caller pays the mean price of the replicas that it reaches. */
 export class LocalCosts {

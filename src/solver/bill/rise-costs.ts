@@ -1,8 +1,8 @@
 import type { LocalPrices } from '../../model/problem/objective-terms.ts';
 import type { RiseOnlyCall } from '../../model/problem/traffic.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { placedBy, shift } from '../communication.ts';
-import { type Counts, forEachShare } from '../routing.ts';
+import { type Counts, forEachShare } from '../core/routing.ts';
+import { placedBy, shift } from './communication.ts';
 
 /** Maintains the cost of rise-only calls: by how much each one's charge exceeds today's. */
 export class RiseCosts {

@@ -1,5 +1,5 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
-import { priceBound } from '../levels.ts';
+import { priceBound } from '../costs/levels.ts';
 import type { Weights } from './instance-types.ts';
 
 /**

@@ -12,8 +12,9 @@
  */
 
 import { isNetworked, type Problem, type Schedule } from '../../model/problem.ts';
-import { heuristicSchedule } from '../heuristic/heuristic.ts';
-import type { Engine } from '../highs.ts';
+import type { Engine } from '../core/highs.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
+import type { StepResult, Strategy } from '../core/strategy.ts';
 import {
   better,
   evaluate,
@@ -22,12 +23,11 @@ import {
   levelsOf,
   priceBound,
   trivialBounds,
-} from '../levels.ts';
-import { hasRepairs } from '../repair.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
+} from '../costs/levels.ts';
+import { hasRepairs } from '../costs/repair.ts';
+import { heuristicSchedule } from '../heuristic/heuristic.ts';
 import { search } from '../search/index.ts';
 import { isFeasible } from '../state/feasibility.ts';
-import type { StepResult, Strategy } from '../strategy.ts';
 import { bindingOf } from './binding.ts';
 import { toBins } from './bins.ts';
 import type { Pool } from './column-generation.ts';

@@ -9,12 +9,12 @@
 
 import { hasSlotBudgets } from '../../model/problem/side-rules.ts';
 import { hasLatencyLimits, type Problem, SCHEDULE_ROW, type Schedule } from '../../model/problem.ts';
-import { decode, encode } from '../codec.ts';
-import { better, evaluate, isProved, levelsOf, trivialBounds } from '../levels.ts';
-import { applyRows, type Progress, priceOf, progressAfter } from '../progress.ts';
-import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../schedule.ts';
+import { decode, encode } from '../core/codec.ts';
+import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../core/schedule.ts';
+import type { StepResult, Strategy } from '../core/strategy.ts';
+import { better, evaluate, isProved, levelsOf, trivialBounds } from '../costs/levels.ts';
+import { applyRows, type Progress, priceOf, progressAfter } from '../costs/progress.ts';
 import { sideCountsOf } from '../side-rules/side-counts.ts';
-import type { StepResult, Strategy } from '../strategy.ts';
 import { fillSlot } from './slot.ts';
 import { type Sources, sourcesOf } from './sources.ts';
 

@@ -7,7 +7,7 @@
  * last slot.
  */
 import type { LinkLimit } from '../../model/problem/bandwidth.ts';
-import { LinkLoads } from '../link-loads.ts';
+import { LinkLoads } from '../core/link-loads.ts';
 import type { Draft } from './draft.ts';
 import { addTaken } from './moves.ts';
 import type { Program } from './program.ts';

@@ -1,5 +1,5 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { groupsByNode } from '../progress.ts';
+import { groupsByNode } from '../costs/progress.ts';
 import { addMoves, type Moves } from './moves.ts';
 import { Program } from './program.ts';
 

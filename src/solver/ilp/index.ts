@@ -8,9 +8,9 @@
  * HiGHS call.
  */
 import type { Problem, Schedule } from '../../model/problem.ts';
-import type { Engine } from '../highs.ts';
-import { evaluate, isProved, levelsOf } from '../levels.ts';
-import type { StepResult, Strategy } from '../strategy.ts';
+import type { Engine } from '../core/highs.ts';
+import type { StepResult, Strategy } from '../core/strategy.ts';
+import { evaluate, isProved, levelsOf } from '../costs/levels.ts';
 import {
   checkMaxMoves,
   findFirstPlan,

@@ -1,10 +1,10 @@
 /** The iterations of the strategy `ilp` (`index.ts`). Each updates the state and returns the work units spent. */
 
 import type { Problem, Schedule } from '../../model/problem.ts';
+import type { Engine } from '../core/highs.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
+import { better, evaluate, hasPlacementCosts } from '../costs/levels.ts';
 import { heuristic } from '../heuristic/heuristic.ts';
-import type { Engine } from '../highs.ts';
-import { better, evaluate, hasPlacementCosts } from '../levels.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { search } from '../search/index.ts';
 import { isFeasible } from '../state/feasibility.ts';
 import { type Attempt, attempt, unlessTooLarge } from './attempt.ts';

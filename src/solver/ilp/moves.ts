@@ -3,7 +3,7 @@
  * to a node in a slot. Pairs of group and target that no plan can use get no column.
  */
 import { mayArrive, type Problem, released, type Schedule } from '../../model/problem.ts';
-import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
+import { rowsOf, type ScheduleRow, toSchedule } from '../core/schedule.ts';
 import type { Program } from './program.ts';
 import type { Sum } from './sum.ts';
 

@@ -10,8 +10,8 @@
  * P are the locations that the hop's route prefers to G. If s' is FORBIDDEN, the right side is 0.
  */
 import type { PathLimit } from '../../model/problem.ts';
-import { type PathRule, pathRules } from '../path-latency.ts';
-import { delayBetween, destinationsOf } from '../routing.ts';
+import { type PathRule, pathRules } from '../core/path-latency.ts';
+import { delayBetween, destinationsOf } from '../core/routing.ts';
 import type { Draft } from './draft.ts';
 import { Population, type ReplicaClass } from './population.ts';
 import { Sum } from './sum.ts';

@@ -3,7 +3,7 @@
  * strings.
  */
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { leastScore, type Score } from '../levels.ts';
+import { leastScore, type Score } from '../costs/levels.ts';
 
 export interface State {
   /** Whether the heuristic has run. */

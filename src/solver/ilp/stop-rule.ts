@@ -17,7 +17,7 @@
  * together. So until one of these holds, T rises to min(maxSlots, maxMoves, movable replicas).
  */
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
-import { evaluate } from '../levels.ts';
+import { evaluate } from '../costs/levels.ts';
 import { type LevelObjective, levelCount, phasesOf, phaseValue } from './phases.ts';
 import { bestOf, type State, unsolved } from './state.ts';
 

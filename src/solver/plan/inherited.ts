@@ -5,11 +5,11 @@ import type { Problem } from '../../model/problem.ts';
 import { formatUnits, readableUnits } from '../../model/quantity.ts';
 import { BIT_DECIMALS } from '../../model/snapshot/bandwidth.ts';
 import type { Violation } from '../../model/violation.ts';
-import { LinkLoads } from '../link-loads.ts';
-import { excessAtStart } from '../path-latency.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { LinkLoads } from '../core/link-loads.ts';
+import { excessAtStart } from '../core/path-latency.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
+import { plainExcesses, statedLimits } from '../costs/calls.ts';
 import type { Allocatable } from './allocatable.ts';
-import { plainExcesses, statedLimits } from './calls.ts';
 
 /** Lists overcommitted nodes, then calls, paths and links that are over their limits. */
 export function inheritedBreaches(problem: Problem, allocatable: Allocatable): Violation[] {

@@ -6,9 +6,9 @@ import type { Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import type { OpenablePool } from '../../model/snapshot/node-groups.ts';
 import { type Snapshot, workloadKey } from '../../model/snapshot.ts';
-import { initialProgress, progressAfter } from '../progress.ts';
-import { rowsOf } from '../schedule.ts';
-import { moneyText } from './money.ts';
+import { rowsOf } from '../core/schedule.ts';
+import { moneyText } from '../costs/money.ts';
+import { initialProgress, progressAfter } from '../costs/progress.ts';
 
 /**
  * The replicas per node of every workload, by name. Workloads without replicas are included.

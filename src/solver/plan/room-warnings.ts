@@ -7,7 +7,7 @@ import type { Schedule } from '../../model/problem.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toProblem } from '../../model/to-problem.ts';
 import { counted } from '../../model/values/counted.ts';
-import type { Placed } from '../room/complete.ts';
+import type { Placed } from '../make-room/complete.ts';
 import { keepsRoom } from '../room/keep-room.ts';
 import { losingRoom } from '../room/waiting-pods.ts';
 

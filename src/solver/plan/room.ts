@@ -10,11 +10,11 @@ import type { PendingPods } from '../../model/problem/room-form.ts';
 import { readableUnits } from '../../model/quantity.ts';
 import { gapOf } from '../../model/score.ts';
 import type { BeforeAndAfter } from '../../model/snapshot/bill.ts';
-import type { Placed } from '../room/complete.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
+import { costAfter } from '../costs/calls.ts';
+import { moneyText, moneyUnits } from '../costs/money.ts';
+import type { Placed } from '../make-room/complete.ts';
 import { addedCosts } from '../room/ranking.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
-import { costAfter } from './calls.ts';
-import { moneyText, moneyUnits } from './money.ts';
 
 export function planRoom(placed: Placed): PlanRoom {
   const { places, held } = placed.end;

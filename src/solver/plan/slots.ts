@@ -3,10 +3,10 @@ import type { Move, PeakUse, Plan } from '../../model/plan.ts';
 import { type Problem, released, SCHEDULE_ROW, type Schedule } from '../../model/problem.ts';
 import { formatUnits } from '../../model/quantity.ts';
 import { byName } from '../../model/snapshot/placement.ts';
-import { applyRows, initialProgress, type Progress, priceOf } from '../progress.ts';
-import { rowsOf } from '../schedule.ts';
+import { rowsOf } from '../core/schedule.ts';
+import { billOf, moneyText } from '../costs/money.ts';
+import { applyRows, initialProgress, type Progress, priceOf } from '../costs/progress.ts';
 import type { Allocatable } from './allocatable.ts';
-import { billOf, moneyText } from './money.ts';
 
 /** The slots in the plan's format, and the cost before, after and at its peak, in money units per hour. */
 export interface Replay {

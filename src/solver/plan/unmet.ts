@@ -8,8 +8,8 @@ import { type Misplacing, misplacedReplicas } from '../../model/scheduling/mispl
 import { byName } from '../../model/snapshot/placement.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { Violation } from '../../model/violation.ts';
-import { progressAfter } from '../progress.ts';
-import type { Missing } from '../strategy.ts';
+import type { Missing } from '../core/strategy.ts';
+import { progressAfter } from '../costs/progress.ts';
 import type { Allocatable } from './allocatable.ts';
 import { overfull } from './inherited.ts';
 

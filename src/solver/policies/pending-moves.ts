@@ -1,6 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
 import { leftToMove } from '../../model/replicas/left-to-move.ts';
-import type { Missing } from '../strategy.ts';
+import type { Missing } from '../core/strategy.ts';
 
 /**
  * A final placement: workload → node → replicas. Each listed workload keeps its number of replicas, and the others do

@@ -1,4 +1,4 @@
-import { Rng } from '../rng.ts';
+import { Rng } from '../core/rng.ts';
 import type { Links } from './links.ts';
 import type { Placement } from './placement.ts';
 import { swap } from './swap.ts';

@@ -4,8 +4,8 @@
  * Nodes and workloads are indices, sorted by name.
  */
 import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
-import { lowerBound } from '../order.ts';
-import { rowsOf } from '../schedule.ts';
+import { lowerBound } from '../core/order.ts';
+import { rowsOf } from '../core/schedule.ts';
 import { type ScheduleState, scheduleStateOf } from '../state/schedule-state.ts';
 import type { Wanted } from './pending-moves.ts';
 

@@ -10,9 +10,9 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { leftToMove } from '../../model/replicas/left-to-move.ts';
 import { perObject } from '../../model/values/memoized.ts';
-import { decode, encode } from '../codec.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
-import type { Missing, StepResult, Strategy } from '../strategy.ts';
+import { decode, encode } from '../core/codec.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
+import type { Missing, StepResult, Strategy } from '../core/strategy.ts';
 import { Placement } from './placement.ts';
 import { type Aim, leastProgress, type Policy } from './policy.ts';
 import { cutToReserve } from './reserve-cut.ts';

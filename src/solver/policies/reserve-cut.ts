@@ -4,8 +4,8 @@
  * then exchanges.
  */
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { endStateOf, isAllowedEnd } from '../end-state.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
+import { endStateOf, isAllowedEnd } from '../objective/end-state.ts';
 import { roomiestFirst } from './gather.ts';
 import { Placement, reversed, type Step, stepsOf } from './placement.ts';
 import type { Aim } from './policy.ts';

@@ -4,9 +4,9 @@
  * that leaves the fewest moves unscheduled wins.
  */
 import type { Problem, Schedule } from '../../model/problem.ts';
+import type { Missing } from '../core/strategy.ts';
 import { firstSlot } from '../search/fit.ts';
 import { type ScheduleState, scheduleStateOf } from '../state/schedule-state.ts';
-import type { Missing } from '../strategy.ts';
 import { type Lacking, PendingMoves, type Wanted } from './pending-moves.ts';
 
 export interface Scheduled {

@@ -1,6 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
-import { evaluate, isProved, levelsOf, trivialBounds } from '../levels.ts';
-import type { StepResult, Strategy } from '../strategy.ts';
+import type { StepResult, Strategy } from '../core/strategy.ts';
+import { evaluate, isProved, levelsOf, trivialBounds } from '../costs/levels.ts';
 import { type Scheduled, scheduleTo } from './scheduler.ts';
 
 /** The strategy `target`: schedules the moves to the placement given in the option `target`, in one iteration. */

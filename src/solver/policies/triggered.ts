@@ -4,7 +4,7 @@ import { callDelay } from '../../model/network/call-delay.ts';
 import type { TargetCall, Trigger } from '../../model/problem/trigger.ts';
 import type { Problem } from '../../model/problem.ts';
 import { perObject } from '../../model/values/memoized.ts';
-import { sum } from '../sum.ts';
+import { sum } from '../core/sum.ts';
 import { delaysOf, hottestFirst, neighboursOf, shareToMove } from './cluster.ts';
 import { colocate } from './colocate.ts';
 import { VISIT_WORK } from './descent.ts';

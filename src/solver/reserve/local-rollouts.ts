@@ -3,7 +3,7 @@
 import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { Problem } from '../../model/problem.ts';
 import { memoized, perObject } from '../../model/values/memoized.ts';
-import { sum } from '../sum.ts';
+import { sum } from '../core/sum.ts';
 import {
   bySize,
   narrowed,

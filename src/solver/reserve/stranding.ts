@@ -1,7 +1,7 @@
 import type { PlanClaim } from '../../model/plan.ts';
 import type { Problem } from '../../model/problem.ts';
-import { groupFinder } from '../group-finder.ts';
-import type { ScheduleRow } from '../schedule.ts';
+import { groupFinder } from '../core/group-finder.ts';
+import type { ScheduleRow } from '../core/schedule.ts';
 import { startOf, strandingOf } from './acceptance.ts';
 import { hasReserve } from './scenarios.ts';
 import { Simulation } from './simulation.ts';

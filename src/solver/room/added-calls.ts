@@ -3,7 +3,7 @@ import type { RoomNetwork } from '../../model/problem/room-form.ts';
 import type { Traffic } from '../../model/problem/traffic.ts';
 import type { Problem } from '../../model/problem.ts';
 import { bytesInFlight, chargeOf, delayOf, replicasIn } from '../bill/call-costs.ts';
-import { shift } from '../communication.ts';
+import { shift } from '../bill/communication.ts';
 
 export interface CallCosts {
   /** Traffic charges, in 10⁻¹² of the currency per hour. */

@@ -1,6 +1,6 @@
 /** What no plan can do for pending pods. The bounds count capacity and node constraints, and ignore all other rules. */
 import type { PendingPods } from '../../model/problem/room-form.ts';
-import { sum } from '../sum.ts';
+import { sum } from '../core/sum.ts';
 import { leastEvictions, movableSizes } from './eviction.ts';
 import { Layout, type RoomProblem } from './layout.ts';
 

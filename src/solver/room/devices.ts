@@ -1,6 +1,6 @@
 /** Replays the arrivals and departures of one node on its devices. */
 import type { NodeDevices, Room } from '../../model/problem/room-form.ts';
-import { byLevels } from '../order.ts';
+import { byLevels } from '../core/order.ts';
 
 /** A copy that arrives in a slot, or a replica of a group that leaves in it. */
 export type DeviceEvent = { readonly slot: number } & (

@@ -1,7 +1,7 @@
 import type { CallRoute } from '../../model/network/call-delay.ts';
 import type { Room, RoomLimit } from '../../model/problem/room-form.ts';
 import type { Problem } from '../../model/problem.ts';
-import { delayBetween, destinationsOf } from '../routing.ts';
+import { delayBetween, destinationsOf } from '../core/routing.ts';
 
 /**
  * The latency limits of pending pods, for the replicas and places of a layout.

@@ -1,7 +1,7 @@
 /** The order in which `makeRoom` prefers layouts, and nodes for one pod. */
 import { maxBigint } from '../../model/decimal.ts';
 import type { PendingPods } from '../../model/problem/room-form.ts';
-import { byLevels } from '../order.ts';
+import { byLevels } from '../core/order.ts';
 import type { Layout } from './layout.ts';
 
 export function isLess(a: readonly number[], b: readonly number[]): boolean {

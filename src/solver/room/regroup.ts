@@ -3,8 +3,8 @@
  * no node nearby, so each round takes some peers out together and places them around one location.
  */
 import type { PendingPods } from '../../model/problem/room-form.ts';
-import { byLevels } from '../order.ts';
-import { Rng } from '../rng.ts';
+import { byLevels } from '../core/order.ts';
+import { Rng } from '../core/rng.ts';
 import { type Gang, placeGangs } from './gangs.ts';
 import type { Layout, Place } from './layout.ts';
 import { isLess } from './ranking.ts';

@@ -1,6 +1,6 @@
 import type { PendingPods, Room } from '../../model/problem/room-form.ts';
 import type { Problem } from '../../model/problem.ts';
-import { shift } from '../communication.ts';
+import { shift } from '../bill/communication.ts';
 
 interface Replicas {
   /** The running and pending replicas. */

@@ -2,7 +2,7 @@
 
 import type { PendingPods } from '../../model/problem/room-form.ts';
 import type { Schedule } from '../../model/problem.ts';
-import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
 import type { RoomBounds } from './bounds.ts';
 import { leastEvictions } from './eviction.ts';
 import { placeGangs } from './gangs.ts';

@@ -1,7 +1,7 @@
 /** Clean-up passes that remove needless moves and slots from a plan. */
 
-import { better, hasPlacementCosts } from '../levels.ts';
-import { hasRepairs } from '../repair.ts';
+import { better, hasPlacementCosts } from '../costs/levels.ts';
+import { hasRepairs } from '../costs/repair.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
 import { firstSlot } from './fit.ts';
 

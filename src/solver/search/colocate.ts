@@ -2,8 +2,9 @@
  * The neighbourhood and the perturbation for communication costs. Both move replicas of workloads that call each
  * other.
  */
-import { better } from '../levels.ts';
-import type { Rng } from '../rng.ts';
+
+import type { Rng } from '../core/rng.ts';
+import { better } from '../costs/levels.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
 import type { Search } from './context.ts';
 import { firstSlot } from './fit.ts';

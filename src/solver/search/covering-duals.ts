@@ -16,8 +16,8 @@
  * A point is an array with λ by resource, then μ. The result only guides the search, and no bound depends on it.
  */
 import type { Problem } from '../../model/problem.ts';
-import { pinnedNodes } from '../levels.ts';
-import { initialProgress } from '../progress.ts';
+import { pinnedNodes } from '../costs/levels.ts';
+import { initialProgress } from '../costs/progress.ts';
 
 export interface DualPrices {
   /** λ, in money units per unit of a resource, [resource]. */

@@ -12,8 +12,10 @@
  */
 import { hasSlotBudgets } from '../../model/problem/side-rules.ts';
 import { hasLatencyLimits, type Problem, type Schedule } from '../../model/problem.ts';
-import { decode, encode } from '../codec.ts';
-import { heuristicSchedule } from '../heuristic/heuristic.ts';
+import { decode, encode } from '../core/codec.ts';
+import { Rng, seedOf } from '../core/rng.ts';
+import { EMPTY_SCHEDULE, rowsOf } from '../core/schedule.ts';
+import type { StepResult, Strategy } from '../core/strategy.ts';
 import {
   better,
   evaluate,
@@ -22,12 +24,10 @@ import {
   levelsOf,
   pinnedNodes,
   relaxationBounds,
-} from '../levels.ts';
-import { groupsByNode } from '../progress.ts';
-import { Rng, seedOf } from '../rng.ts';
-import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
+} from '../costs/levels.ts';
+import { groupsByNode } from '../costs/progress.ts';
+import { heuristicSchedule } from '../heuristic/heuristic.ts';
 import { scheduleStateOf } from '../state/schedule-state.ts';
-import type { StepResult, Strategy } from '../strategy.ts';
 import { cancelNeedlessMoves, compactSlots } from './clean-up.ts';
 import { perturb, tryColocate } from './colocate.ts';
 import { construct } from './construct.ts';

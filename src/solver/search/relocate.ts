@@ -1,5 +1,5 @@
 /** The neighbourhood for preferences: relocate one replica, whether or not that empties a node. */
-import { better } from '../levels.ts';
+import { better } from '../costs/levels.ts';
 import type { Search } from './context.ts';
 import { firstSlot } from './fit.ts';
 

@@ -7,7 +7,7 @@
  */
 import type { DomainRule } from '../../model/problem/side-rules.ts';
 import type { Problem } from '../../model/problem.ts';
-import { lowerBound } from '../order.ts';
+import { lowerBound } from '../core/order.ts';
 import { Histogram } from './histogram.ts';
 import type { Start } from './start.ts';
 

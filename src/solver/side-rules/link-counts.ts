@@ -1,5 +1,5 @@
 import type { Problem } from '../../model/problem.ts';
-import { LinkLoads } from '../link-loads.ts';
+import { LinkLoads } from '../core/link-loads.ts';
 import type { Start } from './start.ts';
 
 /** Incremental check of the rules bandwidth and uplink-bandwidth. */

@@ -10,7 +10,7 @@ import type { LoadLimit, LocalRouting } from '../../model/problem/routing-form.t
 import type { Problem } from '../../model/problem.ts';
 import { MOST_LOAD } from '../../model/snapshot/routing.ts';
 import { memoized } from '../../model/values/memoized.ts';
-import { busiestShare, type Counts } from '../routing.ts';
+import { busiestShare, type Counts } from '../core/routing.ts';
 import { placesAfter } from './place-counts.ts';
 import { type Start, startAfter } from './start.ts';
 import { Timelines } from './timelines.ts';

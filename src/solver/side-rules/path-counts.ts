@@ -1,5 +1,5 @@
 import type { Problem } from '../../model/problem.ts';
-import { pathHolds, pathRules } from '../path-latency.ts';
+import { pathHolds, pathRules } from '../core/path-latency.ts';
 import { PlaceCounts, type PlaceRule } from './place-counts.ts';
 import type { Start } from './start.ts';
 

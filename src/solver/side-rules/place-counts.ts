@@ -1,6 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
-import { shift } from '../communication.ts';
-import type { Counts } from '../routing.ts';
+import { shift } from '../bill/communication.ts';
+import type { Counts } from '../core/routing.ts';
 import type { Start } from './start.ts';
 
 /** A rule on where the replicas of several workloads are. */

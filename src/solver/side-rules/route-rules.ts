@@ -2,7 +2,7 @@
 import type { LocalLimit } from '../../model/problem/routing-form.ts';
 import type { Problem } from '../../model/problem.ts';
 import { memoized } from '../../model/values/memoized.ts';
-import { type Counts, latenessOf } from '../routing.ts';
+import { type Counts, latenessOf } from '../core/routing.ts';
 import { type PlaceRule, type PlaceRules, placesAfter } from './place-counts.ts';
 import { startAfter } from './start.ts';
 

@@ -1,5 +1,5 @@
 import type { Problem } from '../../model/problem.ts';
-import type { ScheduleRow } from '../schedule.ts';
+import type { ScheduleRow } from '../core/schedule.ts';
 
 /** The placement that the counters start from, after some slots that are already fixed. Later slots count from 1. */
 export interface Start {

@@ -6,8 +6,8 @@
  * others. Every point is a valid plan, but not the optimum for its number of moves.
  */
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { evaluate, type Score } from '../levels.ts';
-import { rowsOf, type ScheduleRow } from '../schedule.ts';
+import { rowsOf, type ScheduleRow } from '../core/schedule.ts';
+import { evaluate, type Score } from '../costs/levels.ts';
 import { type ScheduleState, scheduleStateOf } from './schedule-state.ts';
 
 /** Plans with a rising number of moves and a falling cost. The first has no moves. */

@@ -1,5 +1,5 @@
 import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
-import { rowsOf, type ScheduleRow } from '../schedule.ts';
+import { rowsOf, type ScheduleRow } from '../core/schedule.ts';
 import { type ScheduleState, scheduleStateOf } from './schedule-state.ts';
 
 /** Whether a schedule keeps every rule in every slot, except the reserve. It uses the same counters as the searches. */

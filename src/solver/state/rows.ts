@@ -1,4 +1,4 @@
-import type { ScheduleRow } from '../schedule.ts';
+import type { ScheduleRow } from '../core/schedule.ts';
 
 const NONE = -1;
 const FIRST_SIZE = 1024;

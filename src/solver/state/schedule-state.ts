@@ -6,15 +6,15 @@
  */
 
 import { mayArrive, type Problem } from '../../model/problem.ts';
-import { Faults } from '../balance/faults.ts';
 import { NodeBill } from '../bill/node-bill.ts';
 import { TrafficCosts } from '../bill/traffic-costs.ts';
-import type { Score } from '../levels.ts';
-import { type MissedLimits, missedPrice, unrepairedLimits } from '../missed-limits.ts';
-import { PodPreferenceCounts } from '../pod-preferences.ts';
-import { costOfPlaces } from '../preferences.ts';
-import { initialProgress } from '../progress.ts';
-import { EMPTY_SCHEDULE, type ScheduleRow, toSchedule } from '../schedule.ts';
+import { EMPTY_SCHEDULE, type ScheduleRow, toSchedule } from '../core/schedule.ts';
+import { Faults } from '../costs/faults.ts';
+import type { Score } from '../costs/levels.ts';
+import { type MissedLimits, missedPrice, unrepairedLimits } from '../costs/missed-limits.ts';
+import { PodPreferenceCounts } from '../costs/pod-preferences.ts';
+import { costOfPlaces } from '../costs/preferences.ts';
+import { initialProgress } from '../costs/progress.ts';
 import { type SideCounts, sideCountsOf } from '../side-rules/side-counts.ts';
 import { FreeCapacity, overfullOn } from './free-capacity.ts';
 import { LatencyConstraints } from './latency-constraints.ts';

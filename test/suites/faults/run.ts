@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readFlags } from '../../../client/terminal/flags.ts';
 import { freePort, startDevServer } from '../../../scripts/dev-server.ts';
 import { readExample } from '../../../scripts/examples/read.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';
 import { random } from '../../generate/random.ts';

@@ -4,7 +4,7 @@ import {
   disruptionsAllowed,
   disruptionsAllowedWithSurge,
   type Share,
-} from '../../../src/kubernetes/namespaces/disruption-budget.ts';
+} from '../../../src/kubernetes/objects/disruption-budget.ts';
 import { checkPlan } from '../../../src/model/check/index.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';

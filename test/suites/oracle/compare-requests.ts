@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
-import { runningRequests } from '../../../src/kubernetes/pods/container-requests.ts';
+import { runningRequests } from '../../../src/kubernetes/objects/container-requests.ts';
 import { unitsOf } from '../../../src/model/quantity.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import { type Random, random } from '../../generate/random.ts';

@@ -1,6 +1,6 @@
 import type { LabelSelector } from 'kubernetes-types/meta/v1';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
-import { matches, readSelector } from '../../../src/kubernetes/scheduling/label-selector.ts';
+import { matches, readSelector } from '../../../src/kubernetes/objects/label-selector.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import { type Random, random } from '../../generate/random.ts';
 import type { Asked } from './program.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { Service } from '../../../client/claims/service.ts';
-import { approvedPlan } from '../../../client/served/approved-plan.ts';
+import { approvedPlan } from '../../../client/server-runs/approved-plan.ts';
 import { startTestServer } from '../../unit/server/test-server.ts';
 import { ask } from '../released/inputs.ts';
 import { runCases } from '../sdk/harness.ts';

@@ -1,18 +1,18 @@
 /** Released functions of the converter take pods and nodes without the fields that were added later. */
 import { expect, test } from 'vitest';
 import { readDump } from '../../../src/kubernetes/input/dump.ts';
-import { readNode } from '../../../src/kubernetes/nodes/node.ts';
 import { Overhead } from '../../../src/kubernetes/nodes/overhead.ts';
 import { Platforms } from '../../../src/kubernetes/nodes/platform.ts';
+import { CsiDrivers } from '../../../src/kubernetes/objects/csi-drivers.ts';
+import { readNode } from '../../../src/kubernetes/objects/node.ts';
+import { Owners } from '../../../src/kubernetes/objects/owners.ts';
+import { type ClusterPod, readPod } from '../../../src/kubernetes/objects/pod.ts';
+import { PodsByLabels } from '../../../src/kubernetes/objects/pods-by-labels.ts';
 import { judge } from '../../../src/kubernetes/pins/judge.ts';
-import { type ClusterPod, readPod } from '../../../src/kubernetes/pods/pod.ts';
-import { PodsByLabels } from '../../../src/kubernetes/pods/pods-by-labels.ts';
 import { RulesBetweenPods } from '../../../src/kubernetes/scheduling/pod-rules.ts';
-import { CsiDrivers } from '../../../src/kubernetes/volumes/csi-drivers.ts';
+import { toWorkloads } from '../../../src/kubernetes/snapshot/workloads.ts';
 import { PersistentVolumes } from '../../../src/kubernetes/volumes/persistent-volumes.ts';
 import { Warnings } from '../../../src/kubernetes/warnings.ts';
-import { Owners } from '../../../src/kubernetes/workloads/owners.ts';
-import { toWorkloads } from '../../../src/kubernetes/workloads/workloads.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import { Prices } from '../../../src/prices/sources.ts';
 import { deployment, list, node, statefulSet } from '../../unit/kubernetes/objects.ts';

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { validatePlan } from '../../../client/agent/validate-plan.ts';
-import { anonymous } from '../../../client/anonymous/planner.ts';
 import { foreignReason } from '../../../client/execute/plan/foreign.ts';
 import { plan, toSnapshot } from '../../../client/library.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
-import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
+import { anonymous } from '../../../client/planner/pseudonyms/planner.ts';
+import { ObjectSet } from '../../../src/kubernetes/objects/object-set.ts';
 import { snapshotDigest } from '../../../src/model/canonical.ts';
 import { node, pod } from '../kubernetes/objects.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { readRequest } from '../../../client/commands/plan/request.ts';
 import { policyOf } from '../../../client/drain/flags.ts';
 import { planDrain } from '../../../client/drain/plan.ts';
 import { waiverWarnings } from '../../../client/drain/waivers.ts';
-import { readRequest } from '../../../client/planning/request.ts';
 import { TERMINAL } from '../../../client/terminal/terminal.ts';
+import { afterSlots, brokenBy, movesOf } from '../../../src/later-checks/slot-check.ts';
 import { pendingAfterEviction } from '../../../src/planning/drain/partial.ts';
-import { afterSlots, brokenBy, movesOf } from '../../../src/rules/slot-check.ts';
 import {
   budget,
   claimed,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ApiError } from '../../../client/cluster/api-error.ts';
 import type { Kube } from '../../../client/cluster/kube.ts';
-import { Gatekeeper, type GateOptions } from '../../../client/execute/gate/gatekeeper.ts';
+import { Gatekeeper, type GateOptions } from '../../../client/execute/scheduling-gate/gatekeeper.ts';
 
 /** A fake API server, with or without our admission policy, whose sweeper lease has the given age. */
 function keeper({

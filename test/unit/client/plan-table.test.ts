@@ -3,7 +3,7 @@ import { planDetails } from '../../../client/terminal/plan-table.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { details } from '../../../src/planning/report/wording.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { planOf } from '../solver/planned.ts';
 
 const snapshot: Snapshot = {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { verificationTable } from '../../../client/terminal/verification-table.ts';
+import { verificationTable } from '../../../client/verify/verification-table.ts';
 import { verify } from '../../../client/verify/verify.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 
 const node = (name: string, pricePerHour?: string) => ({

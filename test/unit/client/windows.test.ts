@@ -1,9 +1,9 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { commandFault } from '../../../client/between/command-fault.ts';
-import { runPolicyOf } from '../../../client/between/run-policy.ts';
 import { staysText } from '../../../client/cluster/start-program.ts';
-import { readPlanFlags } from '../../../client/planning/arguments.ts';
-import { optionsOf } from '../../../client/terminal/request-arguments.ts';
+import { readPlanFlags } from '../../../client/commands/plan/arguments.ts';
+import { commandFault } from '../../../client/execute/run-policy/command-fault.ts';
+import { runPolicyOf } from '../../../client/execute/run-policy/run-policy.ts';
+import { optionsOf } from '../../../client/input/request-arguments.ts';
 import { parseForeign, readInput } from '../../../src/api/http/body.ts';
 import { RequestBody } from '../../../src/api/requests/body.ts';
 

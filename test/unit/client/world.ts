@@ -11,8 +11,8 @@ import {
   moveOf,
   uidOf,
 } from '../../../client/execute/objects/pods.ts';
-import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
-import { isLive } from '../../../src/kubernetes/pods/live.ts';
+import { MOVE } from '../../../src/kubernetes/input/annotations.ts';
+import { isLive } from '../../../src/kubernetes/objects/live.ts';
 import type { Random } from '../../generate/random.ts';
 import { OWNED_COPY } from '../kubernetes/objects.ts';
 

@@ -1,6 +1,6 @@
 /** What happens to a replacement between its creation and its start. Each pin or warning has a harmless twin. */
 import { describe, expect, test } from 'vitest';
-import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
+import { ObjectSet } from '../../../src/kubernetes/objects/object-set.ts';
 import { advised } from '../planning/advised.ts';
 import {
   budget,

@@ -5,7 +5,7 @@ import { archOfType, cloudOfType, specialKindOf } from '../../../src/kubernetes/
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import { prepareCluster } from '../../../src/planning/prepare.ts';
 import { withPermissions } from '../../../src/planning/solve-request.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { AWS, is, machine, nodePool, offered, POOL, requesting, TYPE, ZONE } from './machines.ts';
 import { converted, deployment, list, warningsOf } from './objects.ts';

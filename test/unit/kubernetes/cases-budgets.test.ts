@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { resolveOptions } from '../../../src/model/options.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { budget, converted, deployment, list, node } from './objects.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
-import { cloudRegions } from '../../../src/kubernetes/machines/cloud-regions.ts';
+import { readNodes } from '../../../src/kubernetes/nodes/group-templates.ts';
+import { cloudRegions } from '../../../src/kubernetes/objects/cloud-regions.ts';
 import { prepared } from '../planning/advised.ts';
 import { apps, aws, azure, google, hetzner, openStack, REGION, unlabelled } from './clouds.ts';
 import { disk, nodePool, offered, POOL, requesting, TYPE, WITH_DISK, ZONE } from './machines.ts';

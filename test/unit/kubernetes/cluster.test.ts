@@ -4,13 +4,13 @@ import { describe, expect, test } from 'vitest';
 import { clusterObjects, clusterPrices } from '../../../scripts/examples/cluster.ts';
 import { formatJson, formatList } from '../../../scripts/examples/format.ts';
 import { EXAMPLES_FOLDER } from '../../../scripts/examples/read.ts';
-import { readSnapshotRequest } from '../../../src/api/snapshots/snapshot-request.ts';
+import { readSnapshotRequest } from '../../../src/api/requests/snapshot-request.ts';
 import type { ClusterSnapshot } from '../../../src/kubernetes/to-snapshot.ts';
 import { checkPlan } from '../../../src/model/check/index.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { podDemands } from '../../../src/model/scheduling/pod-selection.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 
 interface Item {

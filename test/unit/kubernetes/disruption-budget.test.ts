@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import {
   type BudgetRule,
   disruptionsAllowedWithSurge,
-} from '../../../src/kubernetes/namespaces/disruption-budget.ts';
+} from '../../../src/kubernetes/objects/disruption-budget.ts';
 import {
   budget,
   controller,

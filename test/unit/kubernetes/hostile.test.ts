@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readSnapshotRequest } from '../../../src/api/snapshots/snapshot-request.ts';
+import { readSnapshotRequest } from '../../../src/api/requests/snapshot-request.ts';
 import { MAX_ERRORS } from '../../../src/model/input-error.ts';
 import { controller, converted, deployment, faultsOf, list, node, pod, warningsOf } from './objects.ts';
 

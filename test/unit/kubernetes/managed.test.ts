@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { replicasOwner } from '../../../src/kubernetes/workloads/replicas-owner.ts';
+import { replicasOwner } from '../../../src/kubernetes/objects/replicas-owner.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import { prepareCluster } from '../../../src/planning/prepare.ts';
 import { deployment, list, node } from './objects.ts';

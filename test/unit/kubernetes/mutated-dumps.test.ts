@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { clusterObjects, clusterPrices } from '../../../scripts/examples/cluster.ts';
-import { readSnapshotRequest } from '../../../src/api/snapshots/snapshot-request.ts';
+import { readSnapshotRequest } from '../../../src/api/requests/snapshot-request.ts';
 import { readSnapshot } from '../../../src/model/read-snapshot.ts';
 import { countReplicas } from '../../../src/model/snapshot/placement.ts';
 import { type Random, random } from '../../generate/random.ts';

@@ -3,7 +3,7 @@ import type { ClusterSnapshot, Given } from '../../../src/kubernetes/to-snapshot
 import { checkPlan } from '../../../src/model/check/index.ts';
 import { type Options, resolveOptions } from '../../../src/model/options.ts';
 import { readSnapshot } from '../../../src/model/read-snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { converted, type list } from './objects.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { lastFiring } from '../../../src/kubernetes/groups/cron.ts';
-import { activeBudget } from '../../../src/kubernetes/groups/disruption.ts';
+import { lastFiring } from '../../../src/kubernetes/objects/cron.ts';
+import { activeBudget } from '../../../src/kubernetes/objects/disruption.ts';
 import { node } from './objects.ts';
 
 const TUESDAY = '2026-03-03T12:00:00Z';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { replicasOwner } from '../../../src/kubernetes/workloads/replicas-owner.ts';
+import { replicasOwner } from '../../../src/kubernetes/objects/replicas-owner.ts';
 
 const autoscaler = (target: string, labels?: Record<string, string>) => ({
   metadata: { name: 'by-load', namespace: 'shop', ...(labels && { labels }) },

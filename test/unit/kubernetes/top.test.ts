@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
+import { ObjectSet } from '../../../src/kubernetes/objects/object-set.ts';
 
 const HEADER = 'NAMESPACE   NAME    CPU(cores)   MEMORY(bytes)   \n';
 const ROWS = 'shop        api-0   3100m        900Mi\nshop        web-0   20m          300Mi\n';

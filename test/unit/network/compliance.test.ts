@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { plan } from '../../../client/library.ts';
+import { stillHolds } from '../../../src/later-checks/later-check.ts';
 import { canonicalSnapshot } from '../../../src/model/canonical.ts';
 import { allowsMoves, withCompliance } from '../../../src/model/compliance.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import { obstaclesOf } from '../../../src/planning/drain/obstacles.ts';
-import { stillHolds } from '../../../src/rules/later-check.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { PERSONAL, personalData } from '../../generate/personal-data.ts';
 import { harness } from '../client/cli/harness.ts';

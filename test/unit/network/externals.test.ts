@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { plan, report, type Snapshot, toSnapshot } from '../../../client/library.ts';
+import { stillHolds } from '../../../src/later-checks/later-check.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
 import { withScores } from '../../../src/model/score-places.ts';
 import { withNetwork } from '../../../src/network/with-network.ts';
-import { stillHolds } from '../../../src/rules/later-check.ts';
 import { allFeatures } from '../../generate/all-features.ts';
 import { harness, NO_RESERVE } from '../client/cli/harness.ts';
 import { controller, deployment, list, node, pod } from '../kubernetes/objects.ts';

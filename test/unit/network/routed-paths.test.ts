@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { check, type Plan, plan, type Snapshot } from '../../../client/library.ts';
-import { stillHolds } from '../../../src/rules/later-check.ts';
+import { stillHolds } from '../../../src/later-checks/later-check.ts';
 
 const node = (name: string, location: string, pricePerHour: number) => ({
   name,

@@ -4,7 +4,7 @@ import { readSnapshot } from '../../../src/model/read-snapshot.ts';
 import { withDefaults } from '../../../src/model/request/defaults.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import { prepareCluster, type Settings } from '../../../src/planning/prepare.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 
 const engine = createEngine(loadHighsNode);

@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { check, report, toSnapshot } from '../../../client/library.ts';
 import { difference } from '../../../client/terminal/difference.ts';
+import { forbiddenRemovals } from '../../../src/later-checks/removals.ts';
 import { snapshotDigest, storedText } from '../../../src/model/canonical.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
-import { forbiddenRemovals } from '../../../src/rules/removals.ts';
 import { announcedCluster, isReachable } from '../../generate/announced.ts';
 import { deployment, list } from '../kubernetes/objects.ts';
 import { CONTROL_PLANE, LOCAL } from '../kubernetes/outside-traffic.ts';

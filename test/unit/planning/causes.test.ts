@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pinCodesOf } from '../../../src/kubernetes/pins/reasons.ts';
+import { pinCodesOf } from '../../../src/kubernetes/objects/pin-reasons.ts';
 import { upgradeSnapshot } from '../../../src/model/upgrade/snapshot.ts';
 import { upgradeWarning } from '../../../src/model/upgrade/warnings.ts';
 import { notesOf, riskEntries } from '../../../src/planning/report/findings.ts';

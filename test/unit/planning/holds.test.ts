@@ -3,7 +3,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { withStandingNetwork } from '../../../client/agent/stated-network.ts';
 import { check, type Plan, plan } from '../../../client/library.ts';
 import { screenAdvice } from '../../../client/terminal/first-screen.ts';
-import { verificationTable } from '../../../client/terminal/verification-table.ts';
+import { verificationTable } from '../../../client/verify/verification-table.ts';
 import { verify } from '../../../client/verify/verify.ts';
 import { applyPlan } from '../../../src/model/apply-plan.ts';
 import { withCompliance } from '../../../src/model/compliance.ts';

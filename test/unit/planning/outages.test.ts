@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { plan, report } from '../../../client/library.ts';
+import { stillHolds } from '../../../src/later-checks/later-check.ts';
+import { newSparesOf, scopeOf } from '../../../src/later-checks/run-scope.ts';
 import { checkPlan } from '../../../src/model/check/index.ts';
 import { type Options, resolveOptions } from '../../../src/model/options.ts';
 import { nodesToRemove } from '../../../src/model/plan/removable.ts';
@@ -7,8 +9,6 @@ import type { Plan } from '../../../src/model/plan.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
 import { withDefaults } from '../../../src/model/request/defaults.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
-import { stillHolds } from '../../../src/rules/later-check.ts';
-import { newSparesOf, scopeOf } from '../../../src/rules/run-scope.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const ZONES = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'];

@@ -1,6 +1,6 @@
 /** The nodes decide how an amount is meant. */
 import { expect, test } from 'vitest';
-import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
+import { ObjectSet } from '../../../src/kubernetes/objects/object-set.ts';
 import { fromDollars } from '../../../src/model/bill/usual-rates.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
 import { mistakesIn } from '../../../src/model/request/refuse-mistakes.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { embedded } from '../../../client/planner/embedded.ts';
-import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
+import { ObjectSet } from '../../../src/kubernetes/objects/object-set.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Settings } from '../../../src/planning/prepare.ts';
 import { createReport } from '../../../src/planning/report/report.ts';

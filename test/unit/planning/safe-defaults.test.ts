@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { check, type Plan, plan, report, type Snapshot, toSnapshot } from '../../../client/library.ts';
 import egress from '../../../examples/bill/egress.json' with { type: 'json' };
+import { stillHolds } from '../../../src/later-checks/later-check.ts';
 import { canonicalSnapshot } from '../../../src/model/canonical.ts';
 import { nodesToRemove } from '../../../src/model/plan/removable.ts';
 import { withTrafficPrices } from '../../../src/model/request/traffic-prices.ts';
-import { stillHolds } from '../../../src/rules/later-check.ts';
 import { random } from '../../generate/random.ts';
 import { anchors, apps, aws, google, hetzner, REGION } from '../kubernetes/clouds.ts';
 import { nodePool, POOL, requesting, ZONE } from '../kubernetes/machines.ts';

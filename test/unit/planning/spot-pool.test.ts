@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { report, toSnapshot } from '../../../client/library.ts';
+import { forbiddenRemovals } from '../../../src/later-checks/removals.ts';
 import { toObservedCluster } from '../../../src/planning/request.ts';
-import { forbiddenRemovals } from '../../../src/rules/removals.ts';
 import { deployment, list, node } from '../kubernetes/objects.ts';
 
 const labels = { 'eks.amazonaws.com/nodegroup': 'ci', 'eks.amazonaws.com/capacityType': 'SPOT' };

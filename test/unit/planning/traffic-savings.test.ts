@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { addedTrafficCost } from '../../../client/claims/added-traffic.ts';
 import { verdictOn } from '../../../src/approval/verdict.ts';
 import { parseYaml } from '../../../src/input/yaml.ts';
+import { carriedBy, underRules } from '../../../src/later-checks/under-rules.ts';
 import type { CheckAnswer } from '../../../src/model/check/answer.ts';
 import { formatMoney } from '../../../src/model/decimal.ts';
 import { nodesToRemove } from '../../../src/model/plan/removable.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { calleesOfStrangers, withUnknownCallers } from '../../../src/network/unknown-callers.ts';
-import { carriedBy, underRules } from '../../../src/rules/under-rules.ts';
 import { harness, NO_RESERVE } from '../client/cli/harness.ts';
 import {
   anchors,

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { withPolicy } from '../../../client/agent/policy.ts';
 import { validatePlan } from '../../../client/agent/validate-plan.ts';
 import { ProxyDelay } from '../../../client/execute/groups/proxy-delay.ts';
-import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
+import { ObjectSet } from '../../../src/kubernetes/objects/object-set.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import { prepareCluster } from '../../../src/planning/prepare.ts';
 import { big, harness, NO_RESERVE, small } from '../client/cli/harness.ts';

@@ -5,7 +5,7 @@ import type { PlanRequest } from '../../../src/model/read-request.ts';
 import { explain } from '../../../src/reasons/explain.ts';
 import type { Reason } from '../../../src/reasons/explanation.ts';
 import { lift } from '../../../src/reasons/lift-rules.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { type Reached, reachable } from '../solver/brute-force.ts';
 import { levels } from '../solver/brute-force-compare.ts';
 import { type Claim, claimsOf, fixedQuestion } from './demanded.ts';

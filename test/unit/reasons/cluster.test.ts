@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { EXAMPLES_FOLDER } from '../../../scripts/examples/read.ts';
-import { readSnapshotRequest } from '../../../src/api/snapshots/snapshot-request.ts';
+import { readSnapshotRequest } from '../../../src/api/requests/snapshot-request.ts';
 import { explain } from '../../../src/reasons/explain.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 
 /**
  * On a realistic cluster, half the default work limit explains every node and workload. The exception is the edge:

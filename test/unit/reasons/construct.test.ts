@@ -7,10 +7,10 @@ import { construct } from '../../../src/reasons/construct.ts';
 import { type Demand, meetsDemand, onlyDemand } from '../../../src/reasons/demand.ts';
 import { isImpossible } from '../../../src/reasons/impossible.ts';
 import { lift, obstaclesOf } from '../../../src/reasons/lift-rules.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { evaluate } from '../../../src/solver/costs/levels.ts';
 import { ilp } from '../../../src/solver/ilp/index.ts';
-import { evaluate } from '../../../src/solver/levels.ts';
-import { runStrategy } from '../../../src/solver/run-strategy.ts';
+import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
 import { drawnRequest } from './drawn-request.ts';
 
 /** Checks that greedy plans meet their demand, and that infeasibility claims agree with the integer program. */

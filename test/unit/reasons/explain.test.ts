@@ -4,7 +4,7 @@ import type { Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { explain } from '../../../src/reasons/explain.ts';
 import type { ReasonsRequest } from '../../../src/reasons/explanation.ts';
 import { readExplanationRequest } from '../../../src/reasons/read-request.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { allFeatures } from '../../generate/all-features.ts';
 
 const engine = createEngine(loadHighsNode);

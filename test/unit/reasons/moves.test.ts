@@ -12,7 +12,7 @@ import type { Report } from '../../../src/planning/report/format.ts';
 import { reportOn } from '../../../src/planning/report/report.ts';
 import { signedMoney } from '../../../src/planning/report/wording.ts';
 import type { ExplainedMove } from '../../../src/reasons/moves/format.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { allFeatures } from '../../generate/all-features.ts';
 import { multiCloud } from '../../generate/multi-cloud.ts';

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readPlanFlags } from '../../../client/planning/arguments.ts';
+import { readPlanFlags } from '../../../client/commands/plan/arguments.ts';
+import { optionsOf, reasonsOf } from '../../../client/input/request-arguments.ts';
 import { UsageError } from '../../../client/terminal/flags.ts';
-import { optionsOf, reasonsOf } from '../../../client/terminal/request-arguments.ts';
 import { Plan } from '../../../src/model/plan.ts';
 import { planCommand } from '../client/plan-command.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { compareStrategies } from '../../../bench/agree/compare.ts';
 import { question } from '../../../bench/agree/requests.ts';
 import { SMALL_SHAPES } from '../../../bench/agree/shapes.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 
 const SEEDS = process.env['RESTOW_LONG'] === '1' ? 20 : 1;
 

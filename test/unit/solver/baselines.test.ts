@@ -4,7 +4,7 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
 import { replicasToRoll } from '../../../src/solver/baselines/rolling-update.ts';
 import { Scheduler } from '../../../src/solver/baselines/scheduler.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 

@@ -1,6 +1,6 @@
 import type { Options } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { withBill } from '../../generate/bill.ts';
 import { withRealMoney } from '../../generate/money.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';

@@ -4,7 +4,7 @@ import { withOpenable } from '../../../src/model/options/openable.ts';
 import type { ResolvedOptions } from '../../../src/model/options.ts';
 import type { PlanRoom } from '../../../src/model/plan/room.ts';
 import type { Plan, PlanClaim } from '../../../src/model/plan.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { allFeatures, type Request } from '../../generate/all-features.ts';
 import { reachable } from './brute-force.ts';
 import { type Comparison, NOTHING_COMPARED } from './brute-force-compare.ts';

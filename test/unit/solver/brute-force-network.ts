@@ -1,6 +1,6 @@
 import { LATENCY_MODES, type Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { withBandwidth } from '../../generate/bandwidth.ts';
 import { withPaths } from '../../generate/paths.ts';
 import { withPreferences } from '../../generate/preferences.ts';

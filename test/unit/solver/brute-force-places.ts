@@ -1,6 +1,6 @@
 import { LATENCY_MODES, type Options } from '../../../src/model/options.ts';
 import { type PlanRequest, readUnpriced } from '../../../src/model/read-request.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { locatedPool, withComplianceRules } from '../../generate/compliance.ts';
 import { withExternal } from '../../generate/externals.ts';
 import { routedPathSnapshot } from '../../generate/paths.ts';

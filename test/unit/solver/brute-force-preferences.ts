@@ -1,6 +1,6 @@
 import { LATENCY_MODES, type Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { withNodeRules } from '../../generate/node-rules.ts';
 import { withPodRules } from '../../generate/pod-rules.ts';
 import { PREFERENCE_PRICES, withPreferences } from '../../generate/preferences.ts';

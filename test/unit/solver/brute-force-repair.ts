@@ -1,6 +1,6 @@
 import { LATENCY_MODES, type Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { withBreaches } from '../../generate/breaches.ts';
 import { drawnChoices } from '../../generate/choices.ts';
 import { drawnRestarts, withKindRules } from '../../generate/kind-rules.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import {
   add,
   type Comparison,

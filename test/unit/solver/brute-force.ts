@@ -9,7 +9,7 @@ import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { variantText } from '../../../src/model/replicas/variants.ts';
 import { byName } from '../../../src/model/snapshot/placement.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
-import type { Score } from '../../../src/solver/levels.ts';
+import type { Score } from '../../../src/solver/costs/levels.ts';
 import { stored } from './brute-force-store.ts';
 
 /**

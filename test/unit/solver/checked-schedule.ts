@@ -4,7 +4,7 @@ import { type Options, resolveOptions } from '../../../src/model/options.ts';
 import type { Problem, Schedule } from '../../../src/model/problem.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Violation } from '../../../src/model/violation.ts';
-import { toPlan } from '../../../src/solver/to-plan.ts';
+import { toPlan } from '../../../src/solver/plan/to-plan.ts';
 
 /** The violations that the checker finds in a schedule. */
 export function violationsOf(

@@ -4,7 +4,7 @@ import { withOpenable } from '../../../src/model/options/openable.ts';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { drawnChoices, drawnTypes, withGroupLimit, withSpot } from '../../generate/choices.ts';
 import { random } from '../../generate/random.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';

@@ -1,8 +1,8 @@
 import type { Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { ilp } from '../../../src/solver/ilp/index.ts';
-import { runStrategy } from '../../../src/solver/run-strategy.ts';
+import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
 import { checked, draft, prepare, type Solution, solve } from '../../../src/solver/solve.ts';
 
 /** As `solve`, but `ilp` gets no plan or bound from `auto`, which would hide a fault of the integer program. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { applyPlan } from '../../../src/model/apply-plan.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { movesOf, planOf } from './planned.ts';
 
 /**

@@ -4,20 +4,20 @@ import { defaultAlpha, type Options, resolveOptions } from '../../../src/model/o
 import type { Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
 import { replicasOf } from '../../../src/solver/auto/packing/replicas.ts';
-import { selectAmongCases } from '../../../src/solver/auto/selection/branch-and-bound.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { EMPTY_SCHEDULE } from '../../../src/solver/core/schedule.ts';
+import { sum } from '../../../src/solver/core/sum.ts';
+import { complete } from '../../../src/solver/core/task.ts';
+import { relaxationBounds } from '../../../src/solver/costs/levels.ts';
+import { scoreOf } from '../../../src/solver/objective/objective.ts';
+import { selectAmongCases } from '../../../src/solver/selection/branch-and-bound.ts';
 import {
   Master,
   relaxedModel,
   type SelectionModel,
   selectionModel,
-} from '../../../src/solver/auto/selection/master.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
-import { relaxationBounds } from '../../../src/solver/levels.ts';
-import { scoreOf } from '../../../src/solver/objective.ts';
-import { EMPTY_SCHEDULE } from '../../../src/solver/schedule.ts';
+} from '../../../src/solver/selection/master.ts';
 import { solve } from '../../../src/solver/solve.ts';
-import { sum } from '../../../src/solver/sum.ts';
-import { complete } from '../../../src/solver/task.ts';
 import { besideDearPools, withPools } from '../../generate/dear-pools.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../generate/fleet.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';

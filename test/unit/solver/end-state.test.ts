@@ -3,7 +3,7 @@ import { checkPlan } from '../../../src/model/check/index.ts';
 import type { Options, ResolvedOptions } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { upgradeClaim } from '../../../src/model/upgrade/plan.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { allFeatures } from '../../generate/all-features.ts';
 import { TYPE } from '../../generate/bill.ts';
 import { compareEndState } from './brute-force-end-state.ts';

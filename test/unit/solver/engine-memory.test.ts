@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { readExample } from '../../../scripts/examples/read.ts';
 import { createSolver, type Solver } from '../../../src/platform/solver.ts';
-import { createEngine, type Engine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, type Engine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 
 const { snapshot } = readExample('hand');
 const options = { strategy: 'ilp' } as const;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createEngine, type HighsModule, type Mip, type MipLimits } from '../../../src/solver/highs.ts';
+import { createEngine, type HighsModule, type Mip, type MipLimits } from '../../../src/solver/core/highs.ts';
 
 export const roomy: MipLimits = { nodes: 1e6, callbacks: 1e6, heapBytes: 128 * 2 ** 20, nonZeros: 1e6 };
 

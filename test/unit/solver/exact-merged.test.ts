@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
-import { evaluate, levelsOf } from '../../../src/solver/levels.ts';
+import { evaluate, levelsOf } from '../../../src/solver/costs/levels.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
 import { againstBruteForce, answer, lowestLevels } from './exact-answer.ts';
 

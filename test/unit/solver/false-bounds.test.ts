@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { FALSE_BOUND } from '../../../src/solver/false-bounds.ts';
+import { createEngine, type Engine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { evaluate, isProved, isRefuted, levelsOf } from '../../../src/solver/costs/levels.ts';
 import { heuristic } from '../../../src/solver/heuristic/heuristic.ts';
-import { createEngine, type Engine, loadHighsNode } from '../../../src/solver/highs.ts';
-import { evaluate, isProved, isRefuted, levelsOf } from '../../../src/solver/levels.ts';
-import { runStrategy } from '../../../src/solver/run-strategy.ts';
+import { FALSE_BOUND } from '../../../src/solver/objective/false-bounds.ts';
+import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
 import { checked, draft, isRepeatable, prepare, solve } from '../../../src/solver/solve.ts';
 import { multiCloud } from '../../generate/multi-cloud.ts';
 import { drawShape } from '../../generate/shapes.ts';

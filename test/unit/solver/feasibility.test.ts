@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { canonicalSnapshot } from '../../../src/model/canonical.ts';
 import { LATENCY_MODES, resolveOptions } from '../../../src/model/options.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
-import { type ScheduleRow, toSchedule } from '../../../src/solver/schedule.ts';
+import { type ScheduleRow, toSchedule } from '../../../src/solver/core/schedule.ts';
 import { isFeasible } from '../../../src/solver/state/feasibility.ts';
 import { withBandwidth } from '../../generate/bandwidth.ts';
 import { withKindRules } from '../../generate/kind-rules.ts';

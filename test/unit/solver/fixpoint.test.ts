@@ -4,7 +4,7 @@ import { money } from '../../../src/model/decimal.ts';
 import { LATENCY_MODES, type Options } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
 import { planOf } from './planned.ts';

@@ -3,8 +3,8 @@ import { DEFAULT_WORK_LIMIT, type Options } from '../../../src/model/options.ts'
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { PHASES } from '../../../src/solver/auto/phases.ts';
 import { pipelineOf } from '../../../src/solver/auto/pipeline.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
-import { runStrategy } from '../../../src/solver/run-strategy.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
 import { checked, draft, prepare, solve } from '../../../src/solver/solve.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';
 import { drawFleet, fleetSnapshot } from '../../generate/fleet.ts';

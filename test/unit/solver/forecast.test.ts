@@ -4,11 +4,11 @@ import { Forecast } from '../../../src/solver/auto/packing/forecast.ts';
 import { changeNodes } from '../../../src/solver/auto/packing/open-close.ts';
 import { Packing } from '../../../src/solver/auto/packing/packing.ts';
 import { replicasOf } from '../../../src/solver/auto/packing/replicas.ts';
-import { selectionModel } from '../../../src/solver/auto/selection/master.ts';
-import { Rng } from '../../../src/solver/rng.ts';
-import { EMPTY_SCHEDULE } from '../../../src/solver/schedule.ts';
+import { Rng } from '../../../src/solver/core/rng.ts';
+import { EMPTY_SCHEDULE } from '../../../src/solver/core/schedule.ts';
+import { complete, Meter } from '../../../src/solver/core/task.ts';
+import { selectionModel } from '../../../src/solver/selection/master.ts';
 import { prepare } from '../../../src/solver/solve.ts';
-import { complete, Meter } from '../../../src/solver/task.ts';
 
 /** Anneals 200 pods, which need ten of the twenty nodes, on some of these. */
 async function annealOn(kept: number, allowance = Number.POSITIVE_INFINITY) {

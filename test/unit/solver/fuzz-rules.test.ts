@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { money } from '../../../src/model/decimal.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Violation } from '../../../src/model/violation.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { zonedRequest } from '../../generate/mixed-features.ts';

@@ -4,7 +4,7 @@ import { answerCheck } from '../../../src/model/check/answer.ts';
 import { money } from '../../../src/model/decimal.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { random } from '../../generate/random.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createEngine, loadHighsNode, type Mip } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode, type Mip } from '../../../src/solver/core/highs.ts';
 import { engineSuite, mipOf, roomy } from './engine-suite.ts';
 
 engineSuite(loadHighsNode);

@@ -7,9 +7,9 @@ import {
   loadHighsNode,
   type Mip,
   type MipResult,
-} from '../../../src/solver/highs.ts';
+} from '../../../src/solver/core/highs.ts';
+import { evaluate, levelsOf } from '../../../src/solver/costs/levels.ts';
 import { ilp } from '../../../src/solver/ilp/index.ts';
-import { evaluate, levelsOf } from '../../../src/solver/levels.ts';
 import { reachable } from './brute-force.ts';
 import { bestReached, levels } from './brute-force-compare.ts';
 import { tightSnapshot } from './brute-force-tight.ts';

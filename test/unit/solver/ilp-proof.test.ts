@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { MipResult } from '../../../src/solver/highs.ts';
+import type { MipResult } from '../../../src/solver/core/highs.ts';
+import { EMPTY_SCHEDULE } from '../../../src/solver/core/schedule.ts';
 import { margin, provenValue } from '../../../src/solver/ilp/attempt.ts';
 import type { Model } from '../../../src/solver/ilp/model.ts';
 import { Program } from '../../../src/solver/ilp/program.ts';
 import { Sum } from '../../../src/solver/ilp/sum.ts';
-import { EMPTY_SCHEDULE } from '../../../src/solver/schedule.ts';
 
 /** One column from 0 to 1 of this cost, and a second one of cost 1. */
 function modelOf(cost: number, unit = 1, constant = 0): Model {

@@ -3,11 +3,11 @@ import { LATENCY_MODES, type Options, resolveOptions } from '../../../src/model/
 import type { Problem, Schedule } from '../../../src/model/problem.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
+import { withLimitRepair } from '../../../src/solver/auto/limit-repair.ts';
+import { type ScheduleRow, toSchedule } from '../../../src/solver/core/schedule.ts';
+import { evaluate } from '../../../src/solver/costs/levels.ts';
 import { relaxedModel, slotModel } from '../../../src/solver/ilp/model.ts';
 import { phasesOf } from '../../../src/solver/ilp/phases.ts';
-import { evaluate } from '../../../src/solver/levels.ts';
-import { withLimitRepair } from '../../../src/solver/limit-repair.ts';
-import { type ScheduleRow, toSchedule } from '../../../src/solver/schedule.ts';
 import { withBreaches } from '../../generate/breaches.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { routedPathSnapshot, withPaths } from '../../generate/paths.ts';

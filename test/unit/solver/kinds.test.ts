@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { money, parseMoney } from '../../../src/model/decimal.ts';
 import { LATENCY_MODES } from '../../../src/model/options.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { drawnRestarts, withKindRules } from '../../generate/kind-rules.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';

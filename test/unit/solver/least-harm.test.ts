@@ -4,7 +4,7 @@ import type { Options } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
 import { scorePlaces } from '../../../src/model/score-places.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { random } from '../../../src/workloads/random.ts';
 import { planOf } from './planned.ts';
 

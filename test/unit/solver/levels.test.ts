@@ -3,6 +3,7 @@ import { type Options, resolveOptions } from '../../../src/model/options.ts';
 import type { Problem } from '../../../src/model/problem.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
+import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../../../src/solver/core/schedule.ts';
 import {
   better,
   evaluate,
@@ -10,8 +11,7 @@ import {
   levelsOf,
   priceBound,
   trivialBounds,
-} from '../../../src/solver/levels.ts';
-import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../../../src/solver/schedule.ts';
+} from '../../../src/solver/costs/levels.ts';
 import { reachable } from './brute-force.ts';
 import { instance } from './brute-force-compare.ts';
 

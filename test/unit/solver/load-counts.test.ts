@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { resolveOptions } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
-import { type ScheduleRow, toSchedule } from '../../../src/solver/schedule.ts';
+import { type ScheduleRow, toSchedule } from '../../../src/solver/core/schedule.ts';
 import { SideCounts } from '../../../src/solver/side-rules/side-counts.ts';
 import { random } from '../../generate/random.ts';
 import { violationsOf } from './checked-schedule.ts';

@@ -4,7 +4,7 @@ import type { Plan } from '../../../src/model/plan.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
 import { parseAmount } from '../../../src/model/score.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { faultsOf, solveCold } from './cold-start.ts';
 
 /** The snapshot of the day before, when the nodes outside the first location cost a fraction of today's price. */

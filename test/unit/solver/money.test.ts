@@ -4,7 +4,7 @@ import { plan } from '../../../client/library.ts';
 import { loadHighs } from '../../../server/highs.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
-import { createEngine } from '../../../src/solver/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { slotModel } from '../../../src/solver/ilp/model.ts';
 import { phasesOf } from '../../../src/solver/ilp/phases.ts';
 import { smallWithRealMoney } from '../../generate/money.ts';

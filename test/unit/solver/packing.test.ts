@@ -7,9 +7,9 @@ import { changeNodes, replaceHeld } from '../../../src/solver/auto/packing/open-
 import { Packing } from '../../../src/solver/auto/packing/packing.ts';
 import { replicasOf } from '../../../src/solver/auto/packing/replicas.ts';
 import { steeringFor } from '../../../src/solver/auto/steering.ts';
-import { Rng } from '../../../src/solver/rng.ts';
-import { EMPTY_SCHEDULE } from '../../../src/solver/schedule.ts';
-import { complete } from '../../../src/solver/task.ts';
+import { Rng } from '../../../src/solver/core/rng.ts';
+import { EMPTY_SCHEDULE } from '../../../src/solver/core/schedule.ts';
+import { complete } from '../../../src/solver/core/task.ts';
 
 function packingOf(snapshot: Snapshot, options: Options = {}) {
   const problem = toProblem(snapshot, resolveOptions(snapshot, options));

@@ -7,7 +7,7 @@ import { type Options, resolveOptions } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { type SolveProgress, solve } from '../../../src/solver/solve.ts';
 import { type SolvedStep, solveStep } from '../../../src/solver/solve-step.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../generate/fleet.ts';

@@ -3,7 +3,7 @@ import { applyPlan } from '../../../src/model/apply-plan.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { planOf as stated, violations } from '../model/check/shorthand.ts';
 import { planOf } from './planned.ts';
 

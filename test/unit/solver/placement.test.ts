@@ -13,8 +13,8 @@ import {
   Interrupted,
   loadHighsNode,
   type MipResult,
-} from '../../../src/solver/highs.ts';
-import { unsolved } from '../../../src/solver/mip-result.ts';
+} from '../../../src/solver/core/highs.ts';
+import { unsolved } from '../../../src/solver/core/mip-result.ts';
 import { prepare } from '../../../src/solver/solve.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';
 import { locatedRequest } from '../../generate/located.ts';

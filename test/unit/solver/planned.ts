@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { Options } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 
 /** For strategies that must not ask HiGHS. */

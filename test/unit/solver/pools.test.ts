@@ -6,7 +6,7 @@ import type { Plan } from '../../../src/model/plan.ts';
 import type { Problem } from '../../../src/model/problem.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import type { ReservedProblem } from '../../../src/solver/reserve/scenarios.ts';
 import { Simulation } from '../../../src/solver/reserve/simulation.ts';
 import { solve } from '../../../src/solver/solve.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Options } from '../../../src/model/options.ts';
 import { withDefaults } from '../../../src/model/request/defaults.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { withBreaches } from '../../generate/breaches.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';

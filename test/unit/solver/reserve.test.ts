@@ -6,7 +6,7 @@ import { nodesToRemove } from '../../../src/model/plan/removable.ts';
 import { withShortOutages } from '../../../src/model/request/short-outages.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { EXCHANGES } from '../../../src/solver/auto/tuning.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../generate/fleet.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';

@@ -4,7 +4,7 @@ import { minBigint, money } from '../../../src/model/decimal.ts';
 import { type Options, resolveOptions } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { roomRequest } from '../../generate/room.ts';
 import { reachable } from './brute-force.ts';
 import { planOf } from './planned.ts';

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { check, type Plan, plan, report } from '../../../client/library.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Snapshot, Workload } from '../../../src/model/snapshot.ts';
-import type { Engine } from '../../../src/solver/highs.ts';
-import { Rng } from '../../../src/solver/rng.ts';
+import type { Engine } from '../../../src/solver/core/highs.ts';
+import { Rng } from '../../../src/solver/core/rng.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { check, type Plan, plan } from '../../../client/library.ts';
 import { scorePlaces } from '../../../src/model/score-places.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { Rng } from '../../../src/solver/rng.ts';
+import { Rng } from '../../../src/solver/core/rng.ts';
 
 const PRICES = { frankfurt: 23, amsterdam: 21, iowa: 13 };
 const pairs = [

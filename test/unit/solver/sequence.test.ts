@@ -1,12 +1,12 @@
 /** The driver of searches in turn. */
 import { expect, test } from 'vitest';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { EMPTY_SCHEDULE } from '../../../src/solver/core/schedule.ts';
+import type { Strategy } from '../../../src/solver/core/strategy.ts';
+import { trivialBounds } from '../../../src/solver/costs/levels.ts';
 import { heuristic } from '../../../src/solver/heuristic/heuristic.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
-import { trivialBounds } from '../../../src/solver/levels.ts';
-import { EMPTY_SCHEDULE } from '../../../src/solver/schedule.ts';
-import { inSequence, type Searches, type Turn, turn } from '../../../src/solver/sequence.ts';
+import { inSequence, type Searches, type Turn, turn } from '../../../src/solver/objective/sequence.ts';
 import { prepare } from '../../../src/solver/solve.ts';
-import type { Strategy } from '../../../src/solver/strategy.ts';
 
 const engine = createEngine(loadHighsNode);
 const snapshot = {

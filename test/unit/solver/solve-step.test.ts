@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { readExample } from '../../../scripts/examples/read.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
-import { decodeRun, encodeRun } from '../../../src/solver/run-state.ts';
-import { isOver, nextStep, outcomeOf, type Run } from '../../../src/solver/run-strategy.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { decodeRun, encodeRun } from '../../../src/solver/run/run-state.ts';
+import { isOver, nextStep, outcomeOf, type Run } from '../../../src/solver/run/run-strategy.ts';
 import { prepare, solve } from '../../../src/solver/solve.ts';
 import { type SolvedStep, solveStep } from '../../../src/solver/solve-step.ts';
 import { STRATEGIES } from '../../../src/solver/strategies.ts';

@@ -7,7 +7,7 @@ import { EXAMPLES, readExample } from '../../../scripts/examples/read.ts';
 import { committedPlan } from '../../../scripts/examples/solve.ts';
 import { solverVersion } from '../../../scripts/solver-version.ts';
 import { Plan } from '../../../src/model/plan.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';
 

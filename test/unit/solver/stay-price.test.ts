@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../../src/model/options.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { evaluate, levelsOf } from '../../../src/solver/costs/levels.ts';
 import { exact } from '../../../src/solver/exact/exact.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
 import { ilp } from '../../../src/solver/ilp/index.ts';
-import { evaluate, levelsOf } from '../../../src/solver/levels.ts';
-import { runStrategy } from '../../../src/solver/run-strategy.ts';
+import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
 import { reachable, scoreOf } from './brute-force.ts';
 import { instance } from './brute-force-compare.ts';
 

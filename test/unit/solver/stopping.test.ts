@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { report } from '../../../client/library.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';
 import { drawFleet, fleetSnapshot } from '../../generate/fleet.ts';

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { loadHighs } from '../../../server/highs.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
-import { createEngine } from '../../../src/solver/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { isRepeatable, solve } from '../../../src/solver/solve.ts';
 import { faultsOf } from './cold-start.ts';
 import { mipOf, roomy } from './engine-suite.ts';

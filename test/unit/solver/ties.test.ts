@@ -3,7 +3,7 @@ import type { Options } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { readPlanRequest } from '../../../src/model/read-request.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { CHATTY, CROWDED, LATE, regions } from '../../generate/regions.ts';
 import { movesOf, planOf } from './planned.ts';
 

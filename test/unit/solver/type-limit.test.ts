@@ -7,12 +7,12 @@ import { withDefaults } from '../../../src/model/request/defaults.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { withPermissions } from '../../../src/planning/solve-request.ts';
 import { SMALL } from '../../../src/solver/auto/tuning.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
-import { decodeRun, encodeRun } from '../../../src/solver/run-state.ts';
-import { nextStep, type Run, runStrategy } from '../../../src/solver/run-strategy.ts';
-import { toSchedule } from '../../../src/solver/schedule.ts';
+import { rankedTypes } from '../../../src/solver/core/chosen-types.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { toSchedule } from '../../../src/solver/core/schedule.ts';
+import { decodeRun, encodeRun } from '../../../src/solver/run/run-state.ts';
+import { nextStep, type Run, runStrategy } from '../../../src/solver/run/run-strategy.ts';
 import { prepare } from '../../../src/solver/solve.ts';
-import { rankedTypes } from '../../../src/solver/type-limit/choose.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../generate/fleet.ts';
 
 const engine = createEngine(loadHighsNode);

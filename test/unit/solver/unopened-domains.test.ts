@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { answerCheck } from '../../../src/model/check/answer.ts';
 import { prepareCheck } from '../../../src/model/check/index.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { spreadBesidePools } from '../../generate/spread-beside-pools.ts';
 import { planOf } from './planned.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';
 import { planOf } from './planned.ts';
 

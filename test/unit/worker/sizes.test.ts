@@ -1,7 +1,7 @@
 import { exports } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import snapshot from '../../../examples/hand/snapshot.json';
-import { readSnapshotRequest } from '../../../src/api/snapshots/snapshot-request.ts';
+import { readSnapshotRequest } from '../../../src/api/requests/snapshot-request.ts';
 import type { ClusterSnapshot } from '../../../src/kubernetes/to-snapshot.ts';
 import { readSnapshot } from '../../../src/model/read-snapshot.ts';
 import { largeDump, SECRET } from '../api/large-dump.ts';

@@ -9,9 +9,9 @@ import type { StepOptions } from '../../../src/planning/report/format.ts';
 import { PlanningSettings } from '../../../src/planning/settings/definition.ts';
 import { settingsReader } from '../../../src/planning/settings/read.ts';
 import { withPermissions } from '../../../src/planning/solve-request.ts';
+import { InvalidSettings } from '../api/invalid-settings.ts';
 import type { Cluster } from '../input/convert.ts';
 import type { OFFERS } from '../input/offers.ts';
-import { InvalidSettings } from './invalid-settings.ts';
 
 /** The `options` of `POST /v1/reports`. */
 export type Settings = Options & Pick<StepOptions, (typeof OFFERS)[number]> & { unpin?: UnpinValue[] };

@@ -1,6 +1,6 @@
 import type { AtMost, Even, Skew } from '../../../model/problem/forms.ts';
 import { hasLatencyLimits, type Problem } from '../../../model/problem.ts';
-import { admissionKey, type Fleet } from '../selection/fleet.ts';
+import { admissionKey, type Fleet } from '../../selection/fleet.ts';
 
 /** With more cells than this, finer distinctions are dropped; with more locations, there is no location search. */
 const MOST_CELLS = 256;

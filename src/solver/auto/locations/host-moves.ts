@@ -1,4 +1,4 @@
-import type { Rng } from '../../rng.ts';
+import type { Rng } from '../../core/rng.ts';
 import { pick } from '../packing/index-set.ts';
 import type { Assignment } from './assignment.ts';
 import type { GroupMoves } from './group-moves.ts';

@@ -1,14 +1,15 @@
 /** The location searches of a packing attempt. */
-import { evaluate, type Score } from '../../levels.ts';
-import { scoreOf } from '../../objective.ts';
-import { EMPTY_SCHEDULE } from '../../schedule.ts';
-import { sum } from '../../sum.ts';
-import type { Task } from '../../task.ts';
+
+import { EMPTY_SCHEDULE } from '../../core/schedule.ts';
+import { sum } from '../../core/sum.ts';
+import type { Task } from '../../core/task.ts';
+import { evaluate, type Score } from '../../costs/levels.ts';
+import { scoreOf } from '../../objective/objective.ts';
+import { scarceResourcesOf } from '../../selection/measures.ts';
+import { NodeChoice } from '../../selection/node-choice.ts';
 import type { Context } from '../context.ts';
 import { pick } from '../packing/index-set.ts';
 import type { Packing } from '../packing/packing.ts';
-import { scarceResourcesOf } from '../selection/measures.ts';
-import { NodeChoice } from '../selection/node-choice.ts';
 import type { State } from '../state.ts';
 import { inTurn, LOCATING, SMALL } from '../tuning.ts';
 import { Assignment } from './assignment.ts';

@@ -1,9 +1,9 @@
 /** Starts a location search from the solution of the linear program with traffic. */
 import type { Problem } from '../../../model/problem.ts';
-import type { Rng } from '../../rng.ts';
-import { sum } from '../../sum.ts';
-import type { Task } from '../../task.ts';
-import { componentsOf } from '../selection/components.ts';
+import type { Rng } from '../../core/rng.ts';
+import { sum } from '../../core/sum.ts';
+import type { Task } from '../../core/task.ts';
+import { componentsOf } from '../../selection/components.ts';
 import type { Assignment } from './assignment.ts';
 import { GroupMoves } from './group-moves.ts';
 

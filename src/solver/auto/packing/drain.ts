@@ -1,4 +1,4 @@
-import type { Task } from '../../task.ts';
+import type { Task } from '../../core/task.ts';
 import type { Packing } from './packing.ts';
 
 /** Nodes with room that the rules may refuse for one replica, before its node is given up. */

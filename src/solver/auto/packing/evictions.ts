@@ -1,5 +1,5 @@
 import { type Problem, released, type Schedule } from '../../../model/problem.ts';
-import { EMPTY_SCHEDULE, rowsOf } from '../../schedule.ts';
+import { EMPTY_SCHEDULE, rowsOf } from '../../core/schedule.ts';
 import type { IndexSet } from './index-set.ts';
 import type { Replicas } from './replicas.ts';
 import type { Witness } from './witness.ts';

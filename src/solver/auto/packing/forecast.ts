@@ -1,8 +1,8 @@
 import { mayArrive } from '../../../model/problem.ts';
-import { sum } from '../../sum.ts';
-import type { Task } from '../../task.ts';
-import type { SelectionModel } from '../selection/master.ts';
-import { NodeChoice } from '../selection/node-choice.ts';
+import { sum } from '../../core/sum.ts';
+import type { Task } from '../../core/task.ts';
+import type { SelectionModel } from '../../selection/master.ts';
+import { NodeChoice } from '../../selection/node-choice.ts';
 import type { Supervisor } from './anneal.ts';
 import { pick } from './index-set.ts';
 import { netPrice } from './node-search.ts';

@@ -1,4 +1,4 @@
-import type { Task } from '../../task.ts';
+import type { Task } from '../../core/task.ts';
 import { pick } from './index-set.ts';
 import type { Move, Packing } from './packing.ts';
 

@@ -1,4 +1,4 @@
-import type { Task } from '../../task.ts';
+import type { Task } from '../../core/task.ts';
 import { orderEvictions } from './order.ts';
 import type { Packing } from './packing.ts';
 

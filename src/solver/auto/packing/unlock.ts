@@ -1,4 +1,4 @@
-import type { Task } from '../../task.ts';
+import type { Task } from '../../core/task.ts';
 import { changeNodes } from './open-close.ts';
 import { fixEvictions } from './order.ts';
 import type { Packing } from './packing.ts';

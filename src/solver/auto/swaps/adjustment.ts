@@ -1,12 +1,12 @@
 import type { Problem, Schedule } from '../../../model/problem.ts';
+import { Rng } from '../../core/rng.ts';
+import type { Task } from '../../core/task.ts';
 import { hasReserve } from '../../reserve/scenarios.ts';
-import { Rng } from '../../rng.ts';
-import type { Task } from '../../task.ts';
 import { openKept } from '../packing/open-close.ts';
 import { Packing } from '../packing/packing.ts';
 import { replicasOf } from '../packing/replicas.ts';
 import { guidingAlpha, type State } from '../state.ts';
-import { ReserveRepair } from './mending.ts';
+import { ReserveRepair } from './reserve-repair.ts';
 import { Swaps } from './swaps.ts';
 
 /** Of each level of the annealing. */

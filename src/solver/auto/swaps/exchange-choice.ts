@@ -1,11 +1,12 @@
 /** Chooses the exchange of nodes with the highest expected saving, and says how much work it is worth. */
-import { evaluate, levelsOf } from '../../levels.ts';
-import { scoreOf } from '../../objective.ts';
+
+import { keepsTypes } from '../../core/chosen-types.ts';
+import { EMPTY_SCHEDULE } from '../../core/schedule.ts';
+import { sum } from '../../core/sum.ts';
+import type { Task } from '../../core/task.ts';
+import { evaluate, levelsOf } from '../../costs/levels.ts';
+import { scoreOf } from '../../objective/objective.ts';
 import type { ReservedProblem } from '../../reserve/scenarios.ts';
-import { EMPTY_SCHEDULE } from '../../schedule.ts';
-import { sum } from '../../sum.ts';
-import type { Task } from '../../task.ts';
-import { keepsTypes } from '../../type-limit/choose.ts';
 import type { Context } from '../context.ts';
 import type { Packing } from '../packing/packing.ts';
 import type { FailedExchange, State } from '../state.ts';

@@ -1,6 +1,7 @@
 /** One try of an exchange of nodes: packs the replicas onto the new fleet, and repairs its reserve. */
+
+import type { Task } from '../../core/task.ts';
 import type { ReservedProblem } from '../../reserve/scenarios.ts';
-import type { Task } from '../../task.ts';
 import { changeNodes, sendHome } from '../packing/open-close.ts';
 import { orderMoves } from '../packing/order.ts';
 import type { Packing } from '../packing/packing.ts';
@@ -11,7 +12,7 @@ import { type NodeExchange, type Part, repackedCount } from './exchange-draws.ts
 import type { NodeSet } from './fleets.ts';
 import { gather } from './gathering.ts';
 import { LossEstimate } from './loss-estimate.ts';
-import { PROMISING_MOVE_COST, ReserveRepair } from './mending.ts';
+import { PROMISING_MOVE_COST, ReserveRepair } from './reserve-repair.ts';
 import { Swaps } from './swaps.ts';
 
 /** In a `hopeless` try, the replicas or their reserve were far from fitting, so that more patience would not help. */

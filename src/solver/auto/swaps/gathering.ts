@@ -1,5 +1,5 @@
 /** Anneals a packing on a given fleet, for no overload, few moves, and free room where a node's loss needs it. */
-import type { Task } from '../../task.ts';
+import type { Task } from '../../core/task.ts';
 import { pick } from '../packing/index-set.ts';
 import type { Packing } from '../packing/packing.ts';
 import { GATHERING } from '../tuning.ts';

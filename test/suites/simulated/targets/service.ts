@@ -11,7 +11,7 @@ import { asD1 } from '../../../../server/sqlite-d1.ts';
 import { createApp } from '../../../../src/app.ts';
 import { runStep } from '../../../../src/jobs/run-step.ts';
 import { createSolver } from '../../../../src/platform/solver.ts';
-import { createEngine } from '../../../../src/solver/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { SOLVER_VERSION } from '../../../../src/solver/version.ts';
 import { takeDue } from '../../../../src/store/due-jobs.ts';
 import { clock, withClockStopped } from '../agent.ts';

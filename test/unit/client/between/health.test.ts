@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { healthFailure, queryFailure } from '../../../../client/between/health.ts';
+import { healthFailure, queryFailure } from '../../../../client/execute/gates/health.ts';
 
 describe('a health command', () => {
   test('passes with exit code 0, and receives the variables', async () => {

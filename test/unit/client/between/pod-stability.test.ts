@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { expect, test } from 'vitest';
-import { PodStability } from '../../../../client/between/pod-stability.ts';
+import { PodStability } from '../../../../client/execute/gates/pod-stability.ts';
 
 /** @param changed overrides of the pod's status or metadata */
 function pod(uid: string, isReady: boolean, changed: { metadata?: object; status?: object } = {}): Pod {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Group } from '../../../../client/execute/groups/group.ts';
 import type { Progress } from '../../../../client/execute/journal/journal.ts';
 import { endOf, reportOf, reportText } from '../../../../client/execute/status/report.ts';
-import { MOVE } from '../../../../src/kubernetes/pins/annotations.ts';
+import { MOVE } from '../../../../src/kubernetes/input/annotations.ts';
 import { OWNED_COPY } from '../../kubernetes/objects.ts';
 
 const NOW = Date.parse('2026-07-01T12:00:00Z');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runPolicyOf } from '../../../../client/between/run-policy.ts';
+import { runPolicyOf } from '../../../../client/execute/run-policy/run-policy.ts';
 
 const prometheus = 'http://localhost:9090';
 

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { describe, expect, test } from 'vitest';
-import { soak } from '../../../../client/between/soak.ts';
 import { ApiError } from '../../../../client/cluster/api-error.ts';
 import { Mirror } from '../../../../client/cluster/mirror.ts';
+import { soak } from '../../../../client/execute/gates/soak.ts';
 import type { Group } from '../../../../client/execute/groups/group.ts';
 import { controller, pod } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { durationText } from '../../../../client/between/duration-text.ts';
-import { nextOpening, parseWindow, type Window } from '../../../../client/between/window.ts';
-import { parseDuration } from '../../../../src/kubernetes/pods/duration.ts';
+import { durationText } from '../../../../client/execute/run-policy/duration-text.ts';
+import { nextOpening, parseWindow, type Window } from '../../../../client/execute/run-policy/window.ts';
+import { parseDuration } from '../../../../src/kubernetes/input/duration.ts';
 
 function windowOf(text: string): Window {
   const window = parseWindow(text, 'UTC');

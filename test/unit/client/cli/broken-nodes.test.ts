@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { Pseudonyms } from '../../../../client/anonymous/pseudonyms.ts';
-import { anonymized } from '../../../../client/anonymous/snapshot.ts';
 import { assumedBy } from '../../../../client/cluster/state.ts';
 import { plan as planOf } from '../../../../client/library.ts';
+import { Pseudonyms } from '../../../../client/planner/pseudonyms/pseudonyms.ts';
+import { anonymized } from '../../../../client/planner/pseudonyms/snapshot.ts';
 import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { timeoutsOf } from '../../../../client/between/run-policy.ts';
 import { cleanupOf } from '../../../../client/commands/sweep.ts';
 import { policyOf } from '../../../../client/drain/flags.ts';
+import { timeoutsOf } from '../../../../client/execute/run-policy/run-policy.ts';
 
 test.each([
   ['15', 15],

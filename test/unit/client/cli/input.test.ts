@@ -7,7 +7,7 @@ import { pack } from 'tar-stream';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { JsonSplitter } from '../../../../src/input/json-splitter.ts';
-import { ObjectSet } from '../../../../src/kubernetes/input/object-set.ts';
+import { ObjectSet } from '../../../../src/kubernetes/objects/object-set.ts';
 import { deployment, list } from '../../kubernetes/objects.ts';
 import { big, harness, NO_RESERVE, priced, small, web } from './harness.ts';
 

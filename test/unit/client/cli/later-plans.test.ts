@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planFrom } from '../../../../client/commands/plan-file.ts';
+import { planFrom } from '../../../../client/input/plan-file.ts';
 import { check } from '../../../../client/library.ts';
 import example from '../../../../examples/hand/plan.json' with { type: 'json' };
 import snapshot from '../../../../examples/hand/snapshot.json' with { type: 'json' };

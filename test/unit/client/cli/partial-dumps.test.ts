@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { toSnapshot } from '../../../../client/library.ts';
 import example from '../../../../examples/cluster/objects.json' with { type: 'json' };
-import { readSnapshotRequest } from '../../../../src/api/snapshots/snapshot-request.ts';
+import { readSnapshotRequest } from '../../../../src/api/requests/snapshot-request.ts';
 import { DUMP_COMMAND } from '../../../../src/kubernetes/warnings.ts';
-import { Rng } from '../../../../src/solver/rng.ts';
+import { Rng } from '../../../../src/solver/core/rng.ts';
 import { deployment, list, node } from '../../kubernetes/objects.ts';
 import { harness } from './harness.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { optionsOf } from '../../../../client/terminal/request-arguments.ts';
+import { optionsOf } from '../../../../client/input/request-arguments.ts';
 import { SettingsFile } from '../../../../src/planning/settings/definition.ts';
 import { OPTION_FLAGS, type OptionFlag, settingName } from '../../../../src/planning/settings/flags.ts';
 import { readSettingsFile } from '../../../../src/planning/settings/read.ts';

@@ -11,7 +11,7 @@ import type { BatchContext } from '../../../../client/execute/context/context.ts
 import { reconcileGroups } from '../../../../client/execute/control-loop.ts';
 import type { Group } from '../../../../client/execute/groups/group.ts';
 import { Interrupted, type Lease } from '../../../../client/execute/journal/lease.ts';
-import { MOVE } from '../../../../src/kubernetes/pins/annotations.ts';
+import { MOVE } from '../../../../src/kubernetes/input/annotations.ts';
 import { OWNED_COPY } from '../../kubernetes/objects.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-settle-'));

@@ -7,7 +7,7 @@ import { approve } from '../../../../client/execute/journal/approval.ts';
 import { runSpecOf } from '../../../../client/execute/plan/run-spec.ts';
 import { preflight } from '../../../../client/execute/preflight/preflight.ts';
 import { embedded } from '../../../../client/planner/embedded.ts';
-import { movesOf } from '../../../../src/rules/slot-check.ts';
+import { movesOf } from '../../../../src/later-checks/slot-check.ts';
 import { deployment, node } from '../../kubernetes/objects.ts';
 import { MemoryKube, type Stored } from '../memory-kube.ts';
 

@@ -7,8 +7,8 @@ import { repair } from '../../../../client/execute/plan/repair.ts';
 import { repairInputOf } from '../../../../client/execute/plan/repair-input.ts';
 import { runSpecOf } from '../../../../client/execute/plan/run-spec.ts';
 import { embedded } from '../../../../client/planner/embedded.ts';
+import { movesOf } from '../../../../src/later-checks/slot-check.ts';
 import { withNetwork } from '../../../../src/network/with-network.ts';
-import { movesOf } from '../../../../src/rules/slot-check.ts';
 import { random } from '../../../generate/random.ts';
 import { controller, deployment, node, pod } from '../../kubernetes/objects.ts';
 

@@ -1,7 +1,6 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { closeNodes } from '../../../../client/agent/jobs.ts';
-import type { RunPolicy } from '../../../../client/between/run-policy.ts';
 import { collect } from '../../../../client/cluster/collect.ts';
 import { convertObjects } from '../../../../client/cluster/state.ts';
 import type { RunContext } from '../../../../client/execute/context/context.ts';
@@ -15,6 +14,7 @@ import { PoolBudgets } from '../../../../client/execute/nodes/pool-budgets.ts';
 import { foreignNodes } from '../../../../client/execute/nodes/removers.ts';
 import { poolsOf, shield } from '../../../../client/execute/nodes/shield.ts';
 import { preflight } from '../../../../client/execute/preflight/preflight.ts';
+import type { RunPolicy } from '../../../../client/execute/run-policy/run-policy.ts';
 import { prune } from '../../../../src/kubernetes/input/prune.ts';
 import type { Move } from '../../../../src/model/plan.ts';
 import { controller, node, pod } from '../../kubernetes/objects.ts';

@@ -3,8 +3,8 @@ import { approve } from '../../../../client/execute/journal/approval.ts';
 import { repair } from '../../../../client/execute/plan/repair.ts';
 import { keepsReserve } from '../../../../client/execute/plan/reserve.ts';
 import { embedded } from '../../../../client/planner/embedded.ts';
-import { rewind } from '../../../../src/rules/run-start.ts';
-import { movesOf, perSlotOptions } from '../../../../src/rules/slot-check.ts';
+import { rewind } from '../../../../src/later-checks/run-start.ts';
+import { movesOf, perSlotOptions } from '../../../../src/later-checks/slot-check.ts';
 import { drawFleet, fleetSnapshot } from '../../../generate/fleet.ts';
 
 const before = fleetSnapshot(drawFleet(14, 1, { hasRules: true }));

@@ -9,8 +9,8 @@ import { repairInputOf } from '../../../../client/execute/plan/repair-input.ts';
 import { runSpecOf } from '../../../../client/execute/plan/run-spec.ts';
 import { savingText } from '../../../../client/execute/plan/saving.ts';
 import { embedded } from '../../../../client/planner/embedded.ts';
+import { movesOf } from '../../../../src/later-checks/slot-check.ts';
 import type { Options } from '../../../../src/model/options.ts';
-import { movesOf } from '../../../../src/rules/slot-check.ts';
 import { deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 
 type Json = Record<string, unknown>;

@@ -6,7 +6,7 @@ import { repair } from '../../../../client/execute/plan/repair.ts';
 import { repairInputOf } from '../../../../client/execute/plan/repair-input.ts';
 import { runSpecOf } from '../../../../client/execute/plan/run-spec.ts';
 import { embedded } from '../../../../client/planner/embedded.ts';
-import { movesOf } from '../../../../src/rules/slot-check.ts';
+import { movesOf } from '../../../../src/later-checks/slot-check.ts';
 import { deployment, node } from '../../kubernetes/objects.ts';
 
 type Json = Record<string, unknown>;

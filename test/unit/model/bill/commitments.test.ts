@@ -6,7 +6,7 @@ import { readSnapshot } from '../../../../src/model/read-snapshot.ts';
 import type { Commitment } from '../../../../src/model/snapshot/bill.ts';
 import { billOf } from '../../../../src/planning/realized-saving.ts';
 import { simpleReasons } from '../../../../src/reasons/simple.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
 import { REGION } from '../../../generate/bill.ts';
 import { planOf } from '../../solver/planned.ts';
 import { billNow, cluster, instance } from './fixtures.ts';

@@ -4,9 +4,9 @@ import { resolveOptions } from '../../../../src/model/options.ts';
 import type { Commitment } from '../../../../src/model/snapshot/bill.ts';
 import type { Node, Snapshot } from '../../../../src/model/snapshot.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { billOfEnd, endStateOf } from '../../../../src/solver/end-state.ts';
-import { planBill } from '../../../../src/solver/plan/bill.ts';
-import { EMPTY_SCHEDULE } from '../../../../src/solver/schedule.ts';
+import { EMPTY_SCHEDULE } from '../../../../src/solver/core/schedule.ts';
+import { planBill } from '../../../../src/solver/costs/bill.ts';
+import { billOfEnd, endStateOf } from '../../../../src/solver/objective/end-state.ts';
 import { TYPE } from '../../../generate/bill.ts';
 
 export function instance(type: string, pricePerHour: number, more: Partial<Node> = {}): Omit<Node, 'name'> {

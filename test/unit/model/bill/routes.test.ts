@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { anonymous } from '../../../../client/anonymous/planner.ts';
 import { report as libraryReport, toSnapshot } from '../../../../client/library.ts';
 import { embedded } from '../../../../client/planner/embedded.ts';
-import { readSnapshotRequest } from '../../../../src/api/snapshots/snapshot-request.ts';
+import { anonymous } from '../../../../client/planner/pseudonyms/planner.ts';
+import { readSnapshotRequest } from '../../../../src/api/requests/snapshot-request.ts';
 import { parsePrices } from '../../../../src/prices/parse.ts';
 import { harness } from '../../client/cli/harness.ts';
 import { machine, ZONE } from '../../kubernetes/machines.ts';

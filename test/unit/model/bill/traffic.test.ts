@@ -7,7 +7,7 @@ import { scorePlaces } from '../../../../src/model/score-places.ts';
 import type { Call, Snapshot } from '../../../../src/model/snapshot.ts';
 import { explain } from '../../../../src/reasons/explain.ts';
 import { simpleReasons } from '../../../../src/reasons/simple.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
 import { movesOf, planOf } from '../../solver/planned.ts';
 import { billNow, cluster, instance } from './fixtures.ts';
 

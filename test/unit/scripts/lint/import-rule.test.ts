@@ -100,7 +100,7 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
     allowed: ['../input/files.ts', './kube.ts'],
     forbidden: ['../execute/run.ts', '../agent/agent.ts', '../commands/plan.ts'],
   },
-  'src/solver/highs.ts': {
+  'src/solver/core/highs.ts': {
     allowed: ['highs', './mip.ts'],
     forbidden: ['../api/plans.ts', 'node:fs', 'hono'],
   },
@@ -108,7 +108,7 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
     allowed: ['zod', '../model/snapshot.ts', '../solver/solve.ts', './rules/latency.ts'],
     forbidden: ['../api/plans.ts', '../store/plans.ts', '../kubernetes/pod.ts', 'hono', 'highs', 'node:fs'],
   },
-  'src/reasons/rules/probe.ts': {
+  'src/reasons/relaxations/probe.ts': {
     allowed: ['../lift-rule.ts', '../../model/snapshot.ts', '../../solver/levels.ts', './latency.ts'],
     forbidden: ['../../api/plans.ts', '../../kubernetes/pod.ts', 'hono', 'highs', 'node:fs'],
   },
@@ -162,7 +162,7 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
       'node:fs',
     ],
   },
-  'src/durable/probe.ts': {
+  'src/cloudflare/probe.ts': {
     allowed: [
       'cloudflare:workers',
       '../jobs/step.ts',

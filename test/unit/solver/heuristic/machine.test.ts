@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { resolveOptions } from '../../../../src/model/options.ts';
 import type { Problem } from '../../../../src/model/problem.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
+import type { StepResult } from '../../../../src/solver/core/strategy.ts';
+import { evaluate, levelsOf } from '../../../../src/solver/costs/levels.ts';
 import { heuristic, heuristicSchedule } from '../../../../src/solver/heuristic/heuristic.ts';
-import { evaluate, levelsOf } from '../../../../src/solver/levels.ts';
-import type { StepResult } from '../../../../src/solver/strategy.ts';
 import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
 import { noEngine } from '../planned.ts';
 

@@ -5,7 +5,7 @@ import { toProblem } from '../../../../src/model/to-problem.ts';
 import { hybrid } from '../../../../src/solver/policies/hybrid.ts';
 import { Placement } from '../../../../src/solver/policies/placement.ts';
 import { policyStrategy } from '../../../../src/solver/policies/policy-strategy.ts';
-import { runStrategy } from '../../../../src/solver/run-strategy.ts';
+import { runStrategy } from '../../../../src/solver/run/run-strategy.ts';
 import { random } from '../../../generate/random.ts';
 import { noEngine } from '../planned.ts';
 

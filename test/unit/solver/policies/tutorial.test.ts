@@ -5,11 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { resolveOptions } from '../../../../src/model/options.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
+import { rowsOf } from '../../../../src/solver/core/schedule.ts';
 import type { Policy } from '../../../../src/solver/policies/policy.ts';
 import { policyStrategy } from '../../../../src/solver/policies/policy-strategy.ts';
 import { template } from '../../../../src/solver/policies/template.ts';
-import { runStrategy } from '../../../../src/solver/run-strategy.ts';
-import { rowsOf } from '../../../../src/solver/schedule.ts';
+import { runStrategy } from '../../../../src/solver/run/run-strategy.ts';
 import { noEngine } from '../planned.ts';
 
 /** Two busy workloads on one node of three. */

@@ -1,6 +1,6 @@
 import type { DomainRule } from '../../../../src/model/problem/side-rules.ts';
 import { mayArrive, type Problem, released } from '../../../../src/model/problem.ts';
-import { levelsOf, type Score } from '../../../../src/solver/levels.ts';
+import { levelsOf, type Score } from '../../../../src/solver/costs/levels.ts';
 
 /**
  * Every placement that a plan of a problem without latency limits can reach, by trying all slots: the definitions of

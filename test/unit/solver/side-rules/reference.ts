@@ -1,6 +1,6 @@
 import type { DomainRule } from '../../../../src/model/problem/side-rules.ts';
 import type { Problem, Schedule } from '../../../../src/model/problem.ts';
-import { rowsOf } from '../../../../src/solver/schedule.ts';
+import { rowsOf } from '../../../../src/solver/core/schedule.ts';
 
 /** The side rules of a whole schedule by their definitions, replica by replica: slow, and shares nothing with the solver. */
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { resolveOptions } from '../../../../src/model/options.ts';
 import type { Problem, Schedule } from '../../../../src/model/problem.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { rowsOf, type ScheduleRow, toSchedule } from '../../../../src/solver/schedule.ts';
+import { rowsOf, type ScheduleRow, toSchedule } from '../../../../src/solver/core/schedule.ts';
 import { SideCounts, sideCountsOf } from '../../../../src/solver/side-rules/side-counts.ts';
 import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
 import { type Random, random } from '../../../generate/random.ts';

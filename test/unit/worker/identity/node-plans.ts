@@ -1,5 +1,5 @@
 import type { TestProject } from 'vitest/node';
-import { createEngine, loadHighsNode } from '../../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../../../src/solver/version.ts';
 import { questions } from './requests.ts';

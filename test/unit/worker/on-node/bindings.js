@@ -4,7 +4,7 @@ import { migrate, migrationNames } from '../../../../server/database.ts';
 import { createNodeRuntime } from '../../../../server/platform.ts';
 import { asD1 } from '../../../../server/sqlite-d1.ts';
 import { readSettings } from '../../../../src/platform/settings.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/highs.ts';
+import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
 
 /** Set by `npm run suite -- postgres`. */
 const server = process.env['RESTOW_TEST_POSTGRES'];

@@ -1,0 +1,109 @@
+/** What happens between a strategy's last step and its plan: the rules that strategies ignore, and the phase `balance`. */
+
+import type { ResolvedOptions } from '../../model/options.ts';
+import type { Warning } from '../../model/plan.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { earlierMovesIn } from '../auto/resume.ts';
+import { BalancePhase, type BalanceState } from '../balance/balance.ts';
+import { withTypesOf } from '../core/chosen-types.ts';
+import type { Outcome, Strategy } from '../core/strategy.ts';
+import { complete } from '../core/task.ts';
+import { completed } from '../make-room/complete.ts';
+import { worthwhile } from '../objective/minimum-saving.ts';
+import { withinHints } from '../objective/topology-hints.ts';
+import { isWithinGap } from '../objective/within-gap.ts';
+import { provesOwnCost, SHORT_STEP } from '../run/run-strategy.ts';
+import { narrowedIfNeeded } from './narrowed-request.ts';
+import { programNotes, shortfallWarnings } from './shortfall.ts';
+
+/** All that a plan is written from. */
+export interface Finished {
+  readonly problem: Problem;
+  readonly outcome: Outcome;
+  readonly warnings: readonly Warning[];
+  /** The options that the plan echoes, if they have fewer pools than the request. */
+  readonly narrowed?: ResolvedOptions;
+}
+
+export class Finish {
+  readonly balance: BalancePhase;
+  readonly #unbalanced: Finished;
+  readonly #workLimit: number;
+
+  constructor(
+    request: { canonical: Snapshot; resolved: ResolvedOptions; problem: Problem; strategy?: Strategy },
+    found: Outcome,
+  ) {
+    const { canonical, strategy } = request;
+    const {
+      resolved,
+      problem: whole,
+      outcome: given,
+    } = narrowedIfNeeded(canonical, { ...request, outcome: found });
+    const problem = withTypesOf(whole, given.schedule);
+    const run = atLimit(given, resolved);
+    const isClose =
+      given.stoppedBy === 'strategy-end' &&
+      !strategy?.ownCost &&
+      isWithinGap(whole, run.schedule, run.bounds);
+    const { outcome, warnings } = worthwhile(
+      problem,
+      resolved,
+      withinHints(problem, completed(problem, resolved, isClose ? { ...given, stoppedBy: 'gap' } : run)),
+    );
+    const isOpen = outcome.proved && strategy && !provesOwnCost(whole, strategy, outcome.schedule);
+    this.#unbalanced = {
+      problem,
+      ...(resolved !== request.resolved && { narrowed: resolved }),
+      outcome: isOpen
+        ? { ...outcome, proved: false, stoppedBy: run.proved ? 'strategy-end' : run.stoppedBy }
+        : outcome,
+      warnings: [...warnings, ...shortfallWarnings(problem, resolved, run), ...programNotes(run)],
+    };
+    // The work of a stopped job is the limit that reproduces its plan.
+    this.#workLimit = given.stoppedBy === 'stopped' ? given.work : resolved.workLimit;
+    // The earlier plan was balanced already, and its moves are to stay.
+    const isFixed = earlierMovesIn(problem, outcome.schedule);
+    this.balance = new BalancePhase(problem, canonical, resolved, outcome, isFixed);
+  }
+
+  /** The result in a state of the phase. By default, the phase first runs to its end. */
+  result({ best, kept, work, isDone }: BalanceState = complete(this.balance.run())): Finished {
+    const { outcome } = this.#unbalanced;
+    const schedule = isDone ? best : (kept?.schedule ?? best);
+    const stoppedBy = isDone || outcome.proved ? outcome.stoppedBy : 'stopped';
+    return { ...this.#unbalanced, outcome: { ...outcome, schedule, stoppedBy, work: this.#workAfter(work) } };
+  }
+
+  /**
+   * Runs the phase, and pauses as often as a watched search does. A short phase cannot be stopped.
+   * @param shouldStop gets the work units of the whole run
+   * @returns undefined if it was stopped
+   */
+  async watched(shouldStop: (work: number) => Promise<boolean> | undefined): Promise<Finished | undefined> {
+    if (this.balance.isShort) return this.result();
+    const task = this.balance.run();
+    for (let [spent, pause] = [0, SHORT_STEP]; ; ) {
+      const next = task.next();
+      if (next.done) return this.result(next.value);
+      spent += next.value;
+      if (spent < pause) continue;
+      if (await shouldStop(this.#workAfter(spent))) return undefined;
+      pause += SHORT_STEP;
+    }
+  }
+
+  /** Like the greedy first plan, a short phase runs under any limit, and is charged only up to it. */
+  #workAfter(units: number): number {
+    const { work } = this.#unbalanced.outcome;
+    return Math.max(work, Math.min(this.#workLimit, work + Math.ceil(units)));
+  }
+}
+
+/** A pipeline that ends just at the work limit has none left for `balance`, so the limit is what stopped it. */
+function atLimit(run: Outcome, { strategy, workLimit }: ResolvedOptions): Outcome {
+  return strategy === 'auto' && run.stoppedBy === 'strategy-end' && run.work >= workLimit
+    ? { ...run, stoppedBy: 'work-limit', binding: [...run.binding, 'workLimit'] }
+    : run;
+}

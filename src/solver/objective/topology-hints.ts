@@ -1,0 +1,151 @@
+/**
+ * Under topology hints, Kubernetes divides a Service's replicas among the zones by their CPU. Removing a zone's nodes
+ * can therefore leave its callers with fewer replicas, although no pod changes its zone.
+ */
+
+import { isHarmless } from '../../model/bill/hint-charges.ts';
+import { hintedEndpoints } from '../../model/network/topology-hints.ts';
+import type { HintedRouting, LocalRouting } from '../../model/problem/routing-form.ts';
+import { hasDemands, type Problem, type Schedule } from '../../model/problem.ts';
+import { MOST_LOAD } from '../../model/snapshot/routing.ts';
+import { busiestShare, type Counts } from '../core/routing.ts';
+import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../core/schedule.ts';
+import type { Outcome } from '../core/strategy.ts';
+import { sum } from '../core/sum.ts';
+import { hintChangesAfter } from '../costs/hint-changes.ts';
+import { trivialBounds } from '../costs/levels.ts';
+import { progressAfter } from '../costs/progress.ts';
+import { placesAfter } from '../side-rules/place-counts.ts';
+import { startAfter } from '../side-rules/start.ts';
+import { isFeasible } from '../state/feasibility.ts';
+import { endStateOf, isAllowedEnd } from './end-state.ts';
+import { fitsNodes } from './fit-nodes.ts';
+import { isPreferred } from './objective.ts';
+
+export type HintedProblem = Problem & { readonly routing: LocalRouting & { readonly hints: HintedRouting } };
+
+const TOLERANCE = 1e-9;
+
+/** Whether hints limit which nodes a plan may remove. Moves that the request dictates all stay. */
+export function isHinted(problem: Problem): problem is HintedProblem {
+  return problem.routing?.hints !== undefined && !hasDemands(problem) && !problem.target;
+}
+
+/** Whether the hints overload no replica after the schedule, and send no more paid traffic between zones. */
+export function keepsHints(problem: Problem, schedule: Schedule): boolean {
+  if (!isHinted(problem) || schedule.length === 0) return true;
+  const today = cpuToday(problem);
+  const before = loadsAfter(problem, EMPTY_SCHEDULE, today, today);
+  const after = loadsAfter(problem, schedule, cpuByZone(problem, stayingAfter(problem, schedule)), today);
+  const { spare, held } = endStateOf(problem, schedule);
+  return (
+    after.every((load, i) => load <= Math.max(before[i], MOST_LOAD) + TOLERANCE) &&
+    hintChangesAfter(problem, schedule, [...spare, ...held]).every(isHarmless)
+  );
+}
+
+/** Gives up emptied nodes until the schedule keeps the hints. */
+export function cutToHints(problem: HintedProblem, whole: Schedule): Schedule {
+  let schedule = whole;
+  while (!keepsHints(problem, schedule)) schedule = withOneMoreNode(problem, schedule);
+  return schedule === whole || isPreferred(problem, schedule, EMPTY_SCHEDULE) ? schedule : EMPTY_SCHEDULE;
+}
+
+/** The outcome after `cutToHints`. The bound stays that of the whole plan, so the gap shows what the cut costs. */
+export function withinHints<Found extends Outcome>(problem: Problem, found: Found): Found {
+  if (!isHinted(problem) || found.missing || found.breaksRules) return found;
+  const schedule = cutToHints(problem, found.schedule);
+  if (schedule === found.schedule) return found;
+  return {
+    ...found,
+    schedule,
+    bounds: trivialBounds(problem).with(0, found.bounds[0]),
+    proved: false,
+    stoppedBy: ['proof', 'gap'].includes(found.stoppedBy) ? 'strategy-end' : found.stoppedBy,
+  };
+}
+
+/**
+ * The nodes that each zone should keep in use, for a search whose schedule has failed the hints. At first, all zones
+ * keep the same share of their nodes. If that has been tried, the zone that loses most CPU keeps one more.
+ */
+export function evenMinimums(problem: HintedProblem, failed: Schedule, tried?: readonly number[]): number[] {
+  const occupied = new Set(problem.groupNode);
+  const stays = stayingAfter(problem, failed);
+  const before = sumByZone(problem, (node) => Number(occupied.has(node)));
+  const after = sumByZone(problem, (node) => Number(stays(node)));
+  let minimums = tried ?? before.map((count) => Math.floor((count * sum(after)) / sum(before)));
+  if (tried || minimums.every((least, zone) => least <= after[zone])) {
+    const left = sharesLeft(problem, stays).map((share, zone) => (before[zone] > 0 ? share : Infinity));
+    const zone = left.indexOf(Math.min(...left));
+    minimums = minimums.with(zone, after[zone] + 1);
+  }
+  return minimums.map((least, zone) => Math.min(least, before[zone]));
+}
+
+function stayingAfter(problem: Problem, schedule: Schedule): (node: number) => boolean {
+  const progress = progressAfter(problem, schedule);
+  const { spare, held } = endStateOf(problem, schedule);
+  const empty = new Set([...spare, ...held]);
+  return (node) => progress.hosted[node] > 0 || problem.kept[node] === 1 || empty.has(node);
+}
+
+function sumByZone({ routing }: HintedProblem, amountOf: (node: number) => number): number[] {
+  const sums: number[] = [];
+  for (const [node, zone] of routing.zoneOfNode.entries()) sums[zone] = (sums[zone] ?? 0) + amountOf(node);
+  return sums;
+}
+
+function cpuByZone(problem: HintedProblem, counts: (node: number) => boolean): number[] {
+  return sumByZone(problem, (node) => (counts(node) ? problem.routing.hints.cpu[node] : 0));
+}
+
+function cpuToday(problem: HintedProblem): number[] {
+  return cpuByZone(problem, (node) => problem.routing.hints.exists[node] === 1);
+}
+
+/** The share of today's CPU that stays, [zone]. */
+function sharesLeft(problem: HintedProblem, stays: (node: number) => boolean): number[] {
+  const today = cpuToday(problem);
+  return cpuByZone(problem, stays).map((cpu, zone) => cpu / today[zone] || 0);
+}
+
+/** The loads of the busiest replicas, as multiples of an even share. Unknown callers count as served evenly today. */
+function loadsAfter(problem: HintedProblem, schedule: Schedule, cpu: number[], today: number[]): number[] {
+  const { zoneOfNode, loads, hints } = problem.routing;
+  const end = startAfter(problem, rowsOf(schedule));
+  const placed = (workload: number): Counts => placesAfter(problem, end, workload, zoneOfNode);
+  return hints.workloads.flatMap((workload) => {
+    const own = placed(workload);
+    const served = hintedEndpoints(own, cpu);
+    const limits = loads.filter(({ callee }) => callee === workload);
+    if (limits.length > 0)
+      return limits.map((limit) =>
+        served
+          ? problem.replicas[workload] * busiestShare(limit, (w) => (w === workload ? served : placed(w)))
+          : 1,
+      );
+    const before = hintedEndpoints(own, today) ?? own;
+    return Math.max(1, ...Array.from(served ?? [], ([zone, count]) => (before.get(zone) ?? 0) / count));
+  });
+}
+
+/** Cancels the moves off one emptied node: if the rules allow, the cheapest in the zone that shrinks most. */
+function withOneMoreNode(problem: HintedProblem, schedule: Schedule): Schedule {
+  const stays = stayingAfter(problem, schedule);
+  const shares = sharesLeft(problem, stays);
+  const { groupNode, price, routing } = problem;
+  const rows = [...rowsOf(schedule)];
+  const left = (node: number): number => shares[routing.zoneOfNode[node]];
+  const emptied = [...new Set(rows.map(([group]) => groupNode[group]))]
+    .filter((node) => !stays(node))
+    .sort((a, b) => left(a) - left(b) || price[a] - price[b] || a - b);
+  const part = emptied
+    .values()
+    .map((node) => toSchedule(rows.filter(([group]) => groupNode[group] !== node)))
+    .find(
+      (each) =>
+        isFeasible(problem, each) && fitsNodes(problem, each) && isAllowedEnd(endStateOf(problem, each)),
+    );
+  return part ?? EMPTY_SCHEDULE;
+}
