@@ -10,7 +10,7 @@ import { createSolver } from '../platform/solver.ts';
 import { solverLock } from '../platform/solver-lock.ts';
 import { inTurn } from '../solver/solve.ts';
 import type { StepMessage } from '../store/due-jobs.ts';
-import { engine } from './highs.ts';
+import { engine } from './highs-engine.ts';
 
 const lock = solverLock(() => {
   inTurn.reset();

@@ -120,7 +120,7 @@ export interface PipelinePhase {
   readonly completesFirstBound?: true;
   /** Whether its work comes on top of the budget, so that it takes no attempt from later phases. The work limit still counts it. */
   readonly isBeyondBudget?: true;
-  /** Whether it improves a finished plan. After searches with chosen types, it runs once, on all types (`type-limit`). */
+  /** Whether it improves a finished plan. After searches with chosen types, it runs once, on all types (`run/type-limit.ts`). */
   readonly isClosing?: true;
   /** The share of the budget that it may use (`effort.ts`); 0 skips it. Asked before each of its stages. */
   share(context: Context, state: State): number;

@@ -36,7 +36,7 @@ function* searches(problem: Problem, workLimit: number, isClosing: boolean): Sea
   for (let restarts = 0; restarts === 0 || minimums; restarts++) {
     const search = { ...searchWith(problem, minimums, restarts === 0), workLimit: DEFAULT_WORK_LIMIT };
     const { isOver, isBest, next } = yield* turn(search, ({ found, run, wins }) => {
-      // A plan with too many types only suggests those of the next search (`type-limit`).
+      // A plan with too many types only suggests those of the next search (`run/type-limit.ts`).
       if (found.mix || run.proved || isWithinGap(problem, run.best, run.bounds)) return { isOver: true };
       const mayGain = restarts < MOST_RESTARTS && isPreferred(problem, found.best, run.best);
       return { isBest: wins, next: mayGain ? evenMinimums(problem, found.best, minimums) : undefined };

@@ -30,7 +30,7 @@ export interface Strategy {
   ownCost?(problem: Problem, schedule: Schedule): number;
   start(problem: Problem): Uint8Array;
   /**
-   * The state in which it improves a finished plan (`type-limit`). Only a strategy that ends by itself at the default
+   * The state in which it improves a finished plan (`run/type-limit.ts`). Only a strategy that ends by itself at the default
    * work limit has this.
    * @param earlier a state of its search on the same problem
    */

@@ -2,7 +2,7 @@ import { env } from 'cloudflare:workers';
 import { beforeAll, describe, expect, test } from 'vitest';
 import snapshot from '../../../examples/hand/snapshot.json';
 import type { Service } from '../../../src/api/service.ts';
-import { engine } from '../../../src/cloudflare/highs.ts';
+import { engine } from '../../../src/cloudflare/highs-engine.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Engine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';

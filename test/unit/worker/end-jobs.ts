@@ -1,5 +1,5 @@
 import { env } from 'cloudflare:workers';
-import { engine } from '../../../src/cloudflare/highs.ts';
+import { engine } from '../../../src/cloudflare/highs-engine.ts';
 import { runStep } from '../../../src/jobs/run-step.ts';
 import type { Runner } from '../../../src/jobs/runner.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';

@@ -1,5 +1,5 @@
 import { expect, inject, test } from 'vitest';
-import { engine } from '../../../src/cloudflare/highs.ts';
+import { engine } from '../../../src/cloudflare/highs-engine.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';

@@ -2,7 +2,7 @@ import { env } from 'cloudflare:workers';
 import { beforeAll, describe, expect, test } from 'vitest';
 import boutique from '../../../examples/boutique/snapshot.json';
 import hand from '../../../examples/hand/snapshot.json';
-import { engine } from '../../../src/cloudflare/highs.ts';
+import { engine } from '../../../src/cloudflare/highs-engine.ts';
 import { createJob } from '../../../src/jobs/create-job.ts';
 import { runStep } from '../../../src/jobs/run-step.ts';
 import type { Runner } from '../../../src/jobs/runner.ts';

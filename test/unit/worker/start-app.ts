@@ -1,7 +1,7 @@
 import { env } from 'cloudflare:workers';
 import type { LogLine, Service } from '../../../src/api/service.ts';
 import { createApp } from '../../../src/app.ts';
-import { engine } from '../../../src/cloudflare/highs.ts';
+import { engine } from '../../../src/cloudflare/highs-engine.ts';
 import { explain } from '../../../src/reasons/explain.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';

@@ -2,7 +2,7 @@ import { env } from 'cloudflare:workers';
 import { expect, test, vi } from 'vitest';
 import boutique from '../../../examples/boutique/snapshot.json';
 import { waitForEnd } from '../../../src/api/http/wait.ts';
-import { engine } from '../../../src/cloudflare/highs.ts';
+import { engine } from '../../../src/cloudflare/highs-engine.ts';
 import { runStep } from '../../../src/jobs/run-step.ts';
 import type { Runner } from '../../../src/jobs/runner.ts';
 import { Interrupted } from '../../../src/solver/core/highs.ts';

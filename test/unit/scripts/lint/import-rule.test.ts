@@ -37,10 +37,6 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
     allowed: ['../values/amounts.ts', '../snapshot.ts', '../network/routes.ts'],
     forbidden: ['../options/gap.ts', '../plan.ts', '../read-snapshot.ts', '../new/file.ts'],
   },
-  'client/execute/guard/probe.ts': {
-    allowed: ['../objects/pods.ts', '../plan/drift.ts', '../../cluster/kube.ts'],
-    forbidden: ['../act/act.ts', '../run.ts', '../../agent/agent.ts'],
-  },
   'src/kubernetes/probe.ts': {
     allowed: ['../model/snapshot.ts', './pod.ts', 'kubernetes-types/core/v1'],
     forbidden: ['zod', '../solver/solve.ts', '../network/graph.ts', '../store/plans.ts', 'node:fs', 'hono'],
@@ -84,25 +80,17 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
       'node:fs',
     ],
   },
-  'src/solver/state/probe.ts': {
-    allowed: ['../levels.ts', '../bill/node-bill.ts'],
-    forbidden: ['../search/index.ts', '../auto/phases.ts', '../solve.ts', '../../model/check/replay.ts'],
-  },
   'src/solver/exact/probe.ts': {
     allowed: ['../search/index.ts', '../state/rows.ts'],
-    forbidden: ['../auto/packing/packing.ts', '../../model/check/index.ts'],
+    forbidden: ['../../model/check/index.ts'],
   },
   'src/model/problem/probe.ts': {
     allowed: ['../snapshot.ts', './forms.ts'],
     forbidden: ['../check/replay.ts', '../check/reserve-demand.ts'],
   },
-  'client/cluster/probe.ts': {
-    allowed: ['../input/files.ts', './kube.ts'],
-    forbidden: ['../execute/run.ts', '../agent/agent.ts', '../commands/plan.ts'],
-  },
   'src/solver/core/highs.ts': {
     allowed: ['highs', './mip.ts'],
-    forbidden: ['../api/plans.ts', 'node:fs', 'hono'],
+    forbidden: ['../../api/plans.ts', 'node:fs', 'hono'],
   },
   'src/reasons/probe.ts': {
     allowed: ['zod', '../model/snapshot.ts', '../solver/solve.ts', './rules/latency.ts'],
@@ -131,8 +119,8 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
       'hono',
     ],
   },
-  'src/engine/probe.ts': {
-    allowed: ['../solver/highs.ts', './trampoline.wasm', '../../node_modules/highs/build/highs.wasm'],
+  'src/cloudflare/highs-engine.ts': {
+    allowed: ['../solver/core/highs.ts', './trampoline.wasm', '../../node_modules/highs/build/highs.wasm'],
     forbidden: ['highs', '../solver/solve.ts', '../app.ts', 'node:fs'],
   },
   'src/store/probe.ts': {
@@ -184,8 +172,8 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
     forbidden: [
       '../app.ts',
       '../worker.ts',
-      '../engine/workers.ts',
-      '../durable/limiter.ts',
+      '../cloudflare/highs-engine.ts',
+      '../cloudflare/limiter.ts',
       '../store/schema/plans.ts',
       '../../client/plan.ts',
       'drizzle-orm',
@@ -197,7 +185,7 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
     allowed: ['../problem.ts', './format.ts', '../../store/deployments.ts', '@hono/zod-openapi'],
     forbidden: [
       '../../app.ts',
-      '../../durable/limiter.ts',
+      '../../cloudflare/limiter.ts',
       '../../store/schema/plans.ts',
       'drizzle-orm',
       'node:fs',
@@ -205,7 +193,7 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
   },
   'src/app.ts': {
     allowed: ['./api/plans.ts', './solver/highs.ts', '@hono/zod-openapi'],
-    forbidden: ['./engine/workers.ts', './worker.ts', 'cloudflare:workers', 'highs', 'node:fs'],
+    forbidden: ['./cloudflare/highs-engine.ts', './worker.ts', 'cloudflare:workers', 'highs', 'node:fs'],
   },
   'client/probe.ts': {
     allowed: [

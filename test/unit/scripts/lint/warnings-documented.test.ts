@@ -6,7 +6,8 @@ import { DOCUMENTED_CAUSES } from '../../../../src/api/openapi/warning-causes.ts
 import { WARNING_CODES } from '../../../../src/model/plan.ts';
 
 /** These files give codes and causes to other things: pins, obstacles to a drain, needs and risks. */
-const OTHER_CODES = /kubernetes\/(?!groups|input\/object-set)|planning\/drain|report\/(step|risks)/;
+const OTHER_CODES =
+  /kubernetes\/(?!groups|objects\/object-set|nodes\/group-templates)|planning\/drain|report\/(step|risks)/;
 const SOURCES = globSync([
   'src/{model,planning,solver,kubernetes,api/requests}/**/*.ts',
   'client/input/*.ts',

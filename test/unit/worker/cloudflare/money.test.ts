@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { engine } from '../../../../src/cloudflare/highs.ts';
+import { engine } from '../../../../src/cloudflare/highs-engine.ts';
 import { smallWithRealMoney } from '../../../generate/money.ts';
 import monthly from '../../solver/money/monthly.json';
 import rupiah from '../../solver/money/rupiah.json';
