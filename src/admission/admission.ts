@@ -42,6 +42,8 @@ export class Admission {
       if (hasEnded || (need === 'optional' && bytes > holder.held && !this.#isPlentiful(bytes - holder.held)))
         return false;
       heartbeat ??= setInterval(() => holder.heartbeats++, HEARTBEAT_MS);
+      // The work of a terminated thread never ends, and must not keep a stopped Node server alive.
+      Object(heartbeat).unref?.();
       this.#holders.add(Object.assign(holder, { tenant, wanted: bytes }));
       if (bytes < holder.held || need !== 'required') holder.held = bytes;
       this.#grant();

@@ -1,6 +1,9 @@
 import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,12 +11,14 @@ import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { whenAdmitted } from '../../../client/planner/wire.ts';
 import snapshot from '../../../examples/hand/snapshot.json' with { type: 'json' };
+import { freePort } from '../../../scripts/dev-server.ts';
 import { migrate } from '../../../server/database.ts';
 import { createNodeRuntime } from '../../../server/platform.ts';
 import { endSilentUploads } from '../../../server/silent-uploads.ts';
 import { asD1 } from '../../../server/sqlite-d1.ts';
 import { Load, withLoad } from '../../../src/admission/load.ts';
 import { readSettings } from '../../../src/platform/settings.ts';
+import { startServeProcess } from './serve-process.ts';
 import { startTestServer } from './test-server.ts';
 
 const MIB = 2 ** 20;
@@ -57,6 +62,17 @@ test('a request that waits in vain gets 503, frees its key, and our clients retr
     return response;
   });
   expect([statuses, answer.headers.get('Idempotent-Replayed')]).toEqual([[503, 202], null]);
+});
+
+test('a server stops although a large request is in progress', async () => {
+  const state = mkdtempSync(join(tmpdir(), 'restow-stop-'));
+  onTestFinished(() => rmSync(state, { recursive: true }));
+  const server = await startServeProcess({ port: await freePort(), state });
+  const open = request(`${server.url}/v1/deployments/a/snapshot`, { method: 'PUT' });
+  const failed = once(open, 'error');
+  await new Promise((written) => open.write(JSON.stringify(snapshot) + ' '.repeat(40 * MIB), written));
+  await server.stop();
+  expect((await failed)[0].code).toMatch(/ECONNRESET|EPIPE/);
 });
 
 test('a silent upload gets 408, but a steady one and a slow answer go on', async () => {
