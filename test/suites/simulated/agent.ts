@@ -21,8 +21,10 @@ const CHART = parse(readFileSync(join(import.meta.dirname, '../../../charts/rest
 
 export const clock = new Clock();
 let solving = 0;
-const { plan } = embedded;
+const { plan, check } = embedded;
 embedded.plan = (request, onStep) => withClockStopped(() => plan(request, onStep && betweenSteps));
+// The first check loads a module, and the simulated clock would run on meanwhile.
+embedded.check = (request) => withClockStopped(() => check(request));
 
 async function betweenSteps(): Promise<undefined> {
   solving--;
