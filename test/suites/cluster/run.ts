@@ -172,7 +172,7 @@ async function facts(): Promise<void> {
 /** These run with `--full`, or by name. The part `large` needs the whole machine, and runs only by name. */
 const SLOW = ['evict-churn', 'databases-gated', 'karpenter'];
 /** The parts of the quick tier. `drift` must stay, because it resumes the journals of releases. */
-const QUICK = ['kills', 'churn', 'guard', 'drift', 'drain', 'example', 'chart', 'automatic'];
+const QUICK = ['kills', 'guard', 'drift', 'drain', 'example', 'chart'];
 const open =
   values.only?.split(',') ??
   inTier([...PARTS.keys()], (name) => QUICK.includes(name)).filter(

@@ -7,11 +7,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { inTier } from '../../../scripts/test-tiers.ts';
 import { failoverChecks } from './failover.ts';
 import { replicaChecks } from './faults.ts';
 import { startPostgres } from './instance.ts';
 
 const only = process.argv.slice(2);
+// The project `postgres` repeats the API tests of `npm test`, so the quick tier leaves it out.
+const projects = inTier(['postgres', 'replicas'], (name) => name === 'replicas');
 const tally = { passed: 0, failed: 0 };
 
 async function runTests(): Promise<void> {
@@ -19,7 +22,7 @@ async function runTests(): Promise<void> {
   const vitest = join(import.meta.dirname, '../../../node_modules/vitest/vitest.mjs');
   const child = spawn(
     process.execPath,
-    [vitest, 'run', '--project=postgres', '--project=replicas', ...only],
+    [vitest, 'run', ...projects.map((name) => `--project=${name}`), ...only],
     {
       env: { ...process.env, RESTOW_TEST_POSTGRES: url },
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -50,7 +53,8 @@ async function runChecks(checks: Record<string, () => Promise<void>>): Promise<v
   }
 }
 
-const wants = (part: string): boolean => (only[0] ?? part) === part;
+const parts = inTier(['failover', 'faults'], () => true);
+const wants = (part: string): boolean => parts.includes(part) && (only[0] ?? part) === part;
 await Promise.all([
   !['faults', 'failover'].includes(only[0]) && runTests(),
   // The faults block this process while it solves, and with it the relay of the failover.

@@ -7,7 +7,6 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readExample } from '../../../../scripts/examples/read.ts';
-import { inTier } from '../../../../scripts/test-tiers.ts';
 import { operationsOf } from '../../../../src/api/openapi/schemas.ts';
 import { startTestServer } from '../../../unit/server/test-server.ts';
 import { ask } from '../../released/inputs.ts';
@@ -60,10 +59,6 @@ async function check(name: string) {
   await assertRoundTrips(answers, echoes, (body) => ask('POST', `${server.url}/v1/checks`, body, headers));
 }
 
-// In the quick tier, the suites `sdk` and `released` generate clients for Go and Python.
-const names = inTier(Object.keys(GENERATORS), (name) =>
-  ['openapi-generator-java', 'typescript-fetch'].includes(name),
-);
-await runCases(Object.fromEntries(names.map((name) => [name, () => check(name)])));
+await runCases(Object.fromEntries(Object.keys(GENERATORS).map((name) => [name, () => check(name)])));
 proxy.stop();
 await server.stop();
