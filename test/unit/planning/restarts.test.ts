@@ -36,9 +36,9 @@ test('the report prices replicated restarts apart, and does not call them "no do
   const options = { reserve: 'none', keepSpread: false } as const;
   const { steps } = await report(snapshot, options);
   const saving = steps.filter(({ status }) => status === 'saves');
-  expect(saving.map(({ id, flags, plan }) => [id, flags.join(' '), plan?.cost.after])).toEqual([
-    ['replicated-restarts', '--restarts replicated', '5'],
-    ['restarts', '--allow-recreate', '1'],
+  expect(saving.map(({ id, flags, monthlyCost }) => [id, flags.join(' '), monthlyCost])).toEqual([
+    ['replicated-restarts', '--restarts replicated', '3650'],
+    ['restarts', '--allow-recreate', '730'],
   ]);
   const { headline } = await report(snapshot, REPLICATED);
   expect(headline).toMatch(/3 restarts, one replica of a workload at a time$/);
