@@ -19,7 +19,7 @@ const GROUPS: Readonly<Record<string, string>> = {
   'Which nodes and pods may change': `namespace include-nodes include-workloads include-namespaces
     exclude-nodes exclude-workloads exclude-namespaces keep pool emptied ignore-priority-below`,
   'Save more, at a risk':
-    'restarts allow-recreate unpin empty-dirs cross-regions no-traffic-guess right-size pack allow-majority allow-overload keep-room ignore-pending',
+    'restarts allow-recreate unpin empty-dirs cross-regions local-routing no-traffic-guess right-size pack allow-majority allow-overload keep-room ignore-pending',
   'New nodes': 'catalog spot arm offer types-per-group openable',
   'Room and spread to keep':
     'growth reserve reserve-nodes headroom gpu-headroom keep-spread spread-level spread-exceptions keep-zone-balance preference-price',

@@ -14,7 +14,7 @@ test('after its time limit, an explanation names a pin and asks about no copy of
     { kind: 'empty', nodes: ['fra-1'] },
     { levels: [], proved: false },
   );
-  expect(reasons).toMatchObject({ obstacles: [{ rule: 'movable' }], proved: false });
+  expect(reasons).toMatchObject({ obstacles: [{ rule: 'movable' }], proof: 'none' });
   expect(can).not.toHaveBeenCalled();
 });
 
