@@ -3,6 +3,7 @@ import type { Context } from 'hono';
 import { sha256 } from '../../model/canonical.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { CHANGED_AT_HEADER, formatOptionDates, type OptionDates } from '../../model/options/dates.ts';
+import { isForFigure } from '../../model/options/for-figure.ts';
 import { selectedKeys } from '../../model/options/node-choice.ts';
 import { Options } from '../../model/options.ts';
 import { readPlanRequest } from '../../model/read-request.ts';
@@ -126,8 +127,16 @@ async function datesAfter(
   return Object.fromEntries(dates.filter(([, at]) => at !== undefined));
 }
 
-/** Every later plan would repeat a stored evacuation, and none would save anything. */
-function storable({ evacuate, drain }: StoredOptions): object | InputErrors {
+/**
+ * Every later plan would repeat a stored evacuation, and none would save anything. With the mark of a search for a
+ * figure, every later plan would be unbalanced.
+ */
+function storable(options: StoredOptions): object | InputErrors {
+  const { evacuate, drain } = options;
+  if (isForFigure({ options })) {
+    const message = "forFigure is for a report's own searches, so a deployment does not store it";
+    return { errors: [{ code: 'unknown-field', pointer: '/forFigure', message }], total: 1 };
+  }
   if (selectedKeys(drain).length > 0) {
     const message = 'a selector is for a single plan: a deployment stores only the names of nodes to drain';
     return { errors: [{ code: 'contradiction', pointer: '/drain', message }], total: 1 };

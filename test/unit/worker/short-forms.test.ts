@@ -89,3 +89,10 @@ test("a deployment's options say where a setting of the upload belongs", async (
     expect.stringContaining('send it with the upload'),
   ]);
 });
+
+test("an upload cannot give a deployment the mark of a report's own searches", async () => {
+  const body = { snapshot: await snapshotOf(dump), options: { forFigure: true } };
+  const response = await send('PUT', 'deployments/for-figure/snapshot', asJson(body));
+  expect(response.status).toBe(422);
+  expect(await response.json()).toMatchObject({ errors: [{ pointer: '/forFigure' }] });
+});
