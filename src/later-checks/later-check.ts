@@ -19,11 +19,12 @@ import { type PlanRequest, readPlanRequest } from '../model/read-request.ts';
 import { withoutEmptyDirPins } from '../model/replicas/lift-pins.ts';
 import { waitingReplicas } from '../model/replicas/waiting.ts';
 import { mayCrossBorders } from '../model/request/open-borders.ts';
-import { withBordersOf, withCrossings } from '../model/scheduling/borders.ts';
+import { withBordersOf, withCrossings, withLocalCrossings } from '../model/scheduling/borders.ts';
 import { occupiedNodes } from '../model/snapshot/placement.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
 import { forbiddenRemovals } from './removals.ts';
+import { scopeOf } from './run-scope.ts';
 import { movesOf } from './slot-check.ts';
 import { type Carried, carriedBy, exclusionNow, underRules } from './under-rules.ts';
 
@@ -139,7 +140,8 @@ function requestFor(
   const freed = plan.assumptions?.unpin?.includes('only-copy')
     ? withoutEmptyDirPins(current, 'only-copy')
     : current;
-  const known = withBordersOf(freed, plan.solverVersion, plan.slots);
+  const added = isWhole(plan) && plan.opened?.length ? scopeOf(plan, current).open : [];
+  const known = withLocalCrossings(withBordersOf(freed, plan.solverVersion, plan.slots), plan.slots, added);
   const snapshot = withCompliance(
     underRules(withCrossings(known, plan.slots, mayCutOff), carried),
     carried.rules?.compliance,

@@ -1,5 +1,6 @@
 /** Picks the few instance types of a long list that are worth offering, so that a solve stays quick. */
 import { resourceUnits } from '../../model/quantity.ts';
+import { residenceTerms } from '../../model/scheduling/borders.ts';
 import { requiredTerms } from '../../model/scheduling/node-selection.ts';
 import { podDemands } from '../../model/scheduling/pod-selection.ts';
 import type { NodeSelectorRequirement, Toleration } from '../../model/snapshot/node-scheduling.ts';
@@ -52,7 +53,11 @@ export function loadsOf({ workloads }: Snapshot): Loads {
     const requests = resources.map((name) =>
       Number(resourceUnits(name, name === 'pods' ? 1 : (workload.requests[name] ?? 0))),
     );
-    const terms = labelTerms(Object.entries(workload.nodeSelector ?? {}), requiredTerms(workload));
+    // A drain may lift the border of a node-local Service, and then needs a type for its pods.
+    const terms = labelTerms(
+      Object.entries(workload.nodeSelector ?? {}),
+      residenceTerms(requiredTerms(workload)),
+    );
     const key = JSON.stringify(terms);
     const selector = selectors.get(key) ?? { index: selectors.size, terms };
     selectors.set(key, selector);

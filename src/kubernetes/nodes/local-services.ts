@@ -32,6 +32,8 @@ interface Callee {
 export class LocalServices {
   readonly #nodes: readonly ClusterNode[];
   readonly #callees: readonly Callee[];
+  /** The pods that also take the borders of their owner's other pods, with the nodes of all of them. */
+  readonly #sharedHosts: ReadonlyMap<ClusterPod, readonly string[]>;
 
   constructor(
     services: readonly JsonRecord[],
@@ -60,11 +62,13 @@ export class LocalServices {
         requirements: template ? requirementsOf(template, served, nodes) : isEverywhere ? [] : undefined,
       };
     });
+    this.#sharedHosts = sharedHosts(this.#callees, nodes, owners);
   }
 
   termsFor(pod: ClusterPod, demands: NodeDemands): NodeSelectorTerm[] | undefined {
+    const hosts = this.#sharedHosts.get(pod) ?? [pod.nodeName ?? ''];
     const matchExpressions = this.#callees
-      .filter(({ served }) => served.has(pod.nodeName ?? ''))
+      .filter(({ served }) => hosts.some((name) => served.has(name)))
       .flatMap((callee) => this.#limitsOf(callee, pod, demands).map((each) => localBorder(each, callee.key)));
     return matchExpressions.length > 0 ? [{ matchExpressions }] : undefined;
   }
@@ -90,6 +94,32 @@ export class LocalServices {
       (each) => each.operator === 'In' || open.some((node) => !meetsAll([each], node)),
     );
   }
+}
+
+/**
+ * Pods with different borders form different workloads, and a plan keeps only the spread of each. Where none of those
+ * would span two zones or two nodes as their owner does, its pods share their borders, so that no plan gathers them.
+ */
+function sharedHosts(
+  callees: readonly Callee[],
+  nodes: readonly ClusterNode[],
+  owners: ReadonlyMap<ClusterPod, Owner>,
+): Map<ClusterPod, string[]> {
+  if (callees.length === 0) return new Map();
+  const zones = new Map(nodes.map(({ name, zone }) => [name, zone]));
+  const spansZones = (hosts: readonly string[]): boolean =>
+    new Set(hosts.map((name) => zones.get(name))).size > 1;
+  const placed = [...owners.keys()].filter((pod) => pod.nodeName && !pod.isTerminating);
+  const byOwner = Map.groupBy(placed, (pod) => owners.get(pod));
+  return new Map(
+    byOwner.values().flatMap((pods) => {
+      const hosts = [...new Set(pods.flatMap(({ nodeName }) => nodeName ?? []))];
+      const sides = Map.groupBy(hosts, (name) => callees.map(({ served }) => served.has(name)).join());
+      const isZoned = spansZones(hosts);
+      const keepsSpread = sides.values().some((side) => (isZoned ? spansZones(side) : side.length > 1));
+      return sides.size > 1 && !keepsSpread ? pods.map((pod) => [pod, hosts] as const) : [];
+    }),
+  );
 }
 
 /** Clients of a headless Service choose a pod themselves. */

@@ -241,6 +241,21 @@ export function withCrossings(snapshot: Snapshot, slots: Slots, mayCutOff = true
   );
 }
 
+/**
+ * As `withCrossings`, for the borders of node-local Services, and for new nodes, which a snapshot lacks or names otherwise.
+ * @param added the nodes that the plan adds, under their planned names
+ */
+export function withLocalCrossings(snapshot: Snapshot, slots: Slots, added: readonly Node[] = []): Snapshot {
+  if (added.length === 0) return snapshot;
+  const moves = slots.flatMap((slot) => slot.moves);
+  const crossing = crossingWorkloads({ ...snapshot, nodes: [...added] }, moves, isLocalBorder);
+  if (crossing.size === 0) return snapshot;
+  const workloads = snapshot.workloads.map((each) =>
+    crossing.has(workloadKey(each)) ? withoutSomeBorders(each, isLocalBorder) : each,
+  );
+  return { ...snapshot, workloads };
+}
+
 const LOCAL_RISK = 'A caller may end on a node where that Service has no pod, and get no answer.';
 
 /** @param counts selects the borders that are lifted */

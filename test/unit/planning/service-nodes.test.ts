@@ -2,9 +2,16 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { collectServices } from '../../../client/cluster/add-ons.ts';
 import { ApiError } from '../../../client/cluster/api-error.ts';
+import { collectedFrom } from '../../../client/cluster/collect.ts';
 import type { Kube } from '../../../client/cluster/kube.ts';
+import { convertObjects } from '../../../client/cluster/state.ts';
 import { rights } from '../../../client/doctor/rights.ts';
+import { approve } from '../../../client/execute/journal/approval.ts';
+import { repair } from '../../../client/execute/plan/repair.ts';
+import { repairInputOf } from '../../../client/execute/plan/repair-input.ts';
+import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
 import { resourceOf, SELECTING_KINDS } from '../../../src/kubernetes/input/selecting-kinds.ts';
+import { stillHolds } from '../../../src/later-checks/later-check.ts';
 import { nodesToRemove } from '../../../src/model/plan/removable.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { toCluster } from '../../../src/planning/request.ts';
@@ -212,8 +219,51 @@ describe('a node-local Service with unknown callers', () => {
   });
 
   test('leaves the pods of other nodes free', async () => {
-    const found = await planOn([...CACHED, machines('a5'), app('mail', 'a1 a5')], '--exclude-nodes', 'a1,a2');
+    const found = await planOn(
+      [...CACHED, machines('a5'), app('mail', 'a1 a2 a5')],
+      '--exclude-nodes',
+      'a1,a2',
+    );
     expect(nodesToRemove(found)).toEqual(['a5']);
+  });
+
+  test.each([
+    ['on one node', 'a1 a2', 'a1', 'a1 a2'],
+    ['in one zone', 'a1 a2 b1', 'a1 a2', 'a1 a2 b1'],
+  ])(
+    'lets no plan gather a workload %s, if only some of its pods are neighbours',
+    async (_, names, served, web) => {
+      const found = await planOn([
+        machines(names),
+        app('cache', served),
+        service('cache', LOCAL),
+        app('web', web),
+      ]);
+      expect(hostsOf(found, 'web')).toEqual(web.split(' '));
+    },
+  );
+
+  describe('on nodes that a drain must replace', () => {
+    const large = { resources: { requests: { cpu: '3' } } };
+    const full = [machines('a1 a2'), app('cache', 'a1 a2', large), service('cache', LOCAL)];
+    const drain = (): Promise<Plan> => planOn(full, '--drain', 'a1', '--catalog', '--exclude-nodes', 'a2');
+    const stateOf = (...added: Json[]) =>
+      convertObjects(collectedFrom([...full.flat(), ...added]), {}, 'the test', [service('cache', LOCAL)]);
+
+    test('gets a new node from the catalog', async () => {
+      const found = await drain();
+      expect([found.unmet, found.opened?.length]).toEqual([[], 1]);
+    });
+
+    test('stays crossed in a later check, and in the run once the new node has its own name', async () => {
+      const [found, { snapshot }] = [await drain(), stateOf()];
+      expect(stillHolds(snapshot, found)).toMatchObject({ violations: [] });
+      const runSpec = { ...runSpecOf(found, snapshot, {}), approval: approve(found, snapshot) };
+      const progress = { slot: 0, opened: { [found.slots[0].moves[0].to]: 'a9' } };
+      const input = repairInputOf(stateOf(...machines('a9')), runSpec, progress, { ungated: undefined });
+      const { drift, slots } = await repair(input);
+      expect([drift, slots.flatMap(({ moves }) => moves.map(({ to }) => to))]).toEqual([[], ['a9']]);
+    });
   });
 
   test('counts a new node only if its DaemonSet runs there', async () => {
