@@ -55,7 +55,7 @@ function alphaClaims(runs: Runs): Claim[] {
     verdict: (difference: Estimate) => Verdict,
   ): Finding[] =>
     settings.map(({ pricing, locations, setting }) => {
-      const at = (value: string) => valuesOf(runs.of('32x10', locations, 'optimal', value, pricing), metric);
+      const at = (value: string) => valuesOf(runs.atAlpha(locations, value, pricing), metric);
       const difference = paired(at(alpha), at(least));
       return { setting, verdict: verdict(difference), what: `α = ${alpha} against ${least}`, difference };
     });
@@ -85,7 +85,7 @@ function alphaClaims(runs: Runs): Claim[] {
       text: 'α costs more saving at R = 5 than at R = 2.',
       findings: (['unit', 'capacity'] as const).map((pricing) => {
         const lost = (locations: number) => {
-          const at = (alpha: string) => runs.of('32x10', locations, 'optimal', alpha, pricing);
+          const at = (alpha: string) => runs.atAlpha(locations, alpha, pricing);
           const [none, most] = [at('0'), at('1')];
           return none.map((run, i) => run.reductionPercent - most[i].reductionPercent);
         };

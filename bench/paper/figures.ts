@@ -75,7 +75,7 @@ function alphaPanel(runs: Runs, axis: Axis, pricing: Pricing): Panel {
       ALPHAS.map((alpha) => ({
         x: alpha,
         series: `R = ${locations}`,
-        ...estimate(valuesOf(runs.of('32x10', locations, 'optimal', alpha, pricing), axis.metric)),
+        ...estimate(valuesOf(runs.atAlpha(locations, alpha, pricing), axis.metric)),
       })),
     ),
   };

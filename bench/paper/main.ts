@@ -16,7 +16,7 @@ import { alphaTable, claimsTable, proofTable, schemeTable, slotsTable } from './
  * The paper's evaluation repeated (Fig. 5 to 7): `npm run bench:paper`, about half an hour of processor time.
  *
  *   npm run bench -- paper [--quick] [--json] [--plots DIR] [--series NAME | --commit HASH] [--configurations 50] [--proofs 10]
- *                       [--work 20]
+ *                       [--alphas 50] [--work 20]
  *
  * Prints the tables of bench/paper/results.md. The seeds follow from the series, so that `--series` repeats a run: all but
  * processor times is the same. A run without other options writes the tables into bench/paper/results.md and the plots and
@@ -24,6 +24,7 @@ import { alphaTable, claimsTable, proofTable, schemeTable, slotsTable } from './
  *
  * --quick: few configurations and little work, about a minute; writes nothing unless `--plots` says where.
  * --configurations: for each size and R. --proofs: how many of them `exact` plans with 100 microservices.
+ * --alphas: how many of them are planned with every α of Fig. 5, which takes most of the time.
  * --work: most work units of a plan, in millions.
  * --json: one object on standard output in place of the tables, every plan's numbers included.
  * --from FILE: takes the plans from such an object instead of making them.
@@ -36,6 +37,7 @@ const { values } = parseArgs({
     series: { type: 'string' },
     commit: { type: 'string' },
     configurations: { type: 'string' },
+    alphas: { type: 'string' },
     proofs: { type: 'string' },
     work: { type: 'string' },
     from: { type: 'string' },
@@ -53,7 +55,7 @@ interface Evaluation {
 const evaluation: Evaluation = values.from ? JSON.parse(readFileSync(values.from, 'utf8')) : await evaluate();
 const { runs: list, ...about } = evaluation;
 const runs = new Runs(list);
-const { commit, configurations, proofs, workLimit } = about.extent;
+const { commit, configurations, alphas, proofs, workLimit } = about.extent;
 const seconds = Math.round(list.reduce((sum, run) => sum + run.cpuSeconds, 0));
 const panels = panelsOf(runs);
 const claims = claimsOf(runs);
@@ -67,12 +69,12 @@ const numbers = { ...about, seeds, cpuSeconds: seconds, claims, panels };
 const parts = {
   run: [
     `- Seeds of the series \`${commit}\`; version ${[...new Set(list.map((run) => releaseOf(run.solverVersion)))].join(', ')}.`,
-    `- ${configurations} configurations for each size and R; \`exact\` on ${proofs} of each R with 100 microservices.`,
+    `- ${configurations} configurations for each size and R. Figure 5 has the first ${alphas}, and \`exact\` plans the first ${proofs} with 100 microservices.`,
     `- Work limit of a plan: ${workLimit / 1e6} million units.`,
     `- Node ${about.node}, one process on a shared virtual machine (${about.cpu}).`,
     `- ${list.length} plans, ${seconds} s of processor time in all.`,
     `- First seeds: ${GROUPS.map(([size, r]) => `${seeds[`${size} R=${r}`][0]} (${size}, R = ${r})`).join(', ')}.`,
-    `- The same again: \`npm run bench:paper -- --series ${commit} --configurations ${configurations} --proofs ${proofs} --work ${workLimit / 1e6}\``,
+    `- The same again: \`npm run bench:paper -- --series ${commit} --configurations ${configurations} --alphas ${alphas} --proofs ${proofs} --work ${workLimit / 1e6}\``,
   ].join('\n'),
   claims: claimsTable(claims),
   'fig5-unit': alphaTable(runs, 'unit'),
@@ -87,7 +89,8 @@ if (values.json) console.log(JSON.stringify({ ...numbers, runs: list }));
 else for (const [name, part] of Object.entries(parts)) console.log(`${name}\n\n${part}\n`);
 
 const whole =
-  values.from !== undefined || !(values.quick || values.configurations || values.proofs || values.work);
+  values.from !== undefined ||
+  !(values.quick || values.configurations || values.alphas || values.proofs || values.work);
 const folder = values.plots ?? (whole ? join(root, 'bench/results/paper') : undefined);
 if (folder !== undefined) await writePlots(folder);
 if (whole && values.plots === undefined) {
@@ -99,9 +102,11 @@ if (whole && values.plots === undefined) {
 async function evaluate(): Promise<Evaluation> {
   const count = (given: string | undefined, quick: number, usual: number) =>
     given === undefined ? (values.quick ? quick : usual) : Number(given);
+  const configurations = count(values.configurations, 3, 50);
   const extent: Extent = {
     commit: seriesOf(values),
-    configurations: count(values.configurations, 3, 50),
+    configurations,
+    alphas: Math.min(configurations, Number(values.alphas ?? configurations)),
     proofs: count(values.proofs, 1, 10),
     workLimit: count(values.work, 1, 20) * 1e6,
   };

@@ -19,6 +19,8 @@ export interface Extent {
   commit: string;
   /** Configurations for each size and number of locations. */
   configurations: number;
+  /** How many of them are planned with every α, for Fig. 5. */
+  alphas: number;
   /** How many of them the exact strategy plans in the large scenario, where it takes its whole work limit. */
   proofs: number;
   /** Most work units of a plan, about a microsecond each. */
@@ -48,7 +50,8 @@ const OTHER_ALPHAS: readonly Asked[] = ALPHAS.flatMap((alpha): Asked[] => [
 export async function* measureAll(extent: Extent): AsyncGenerator<Run> {
   for (let index = 0; index < extent.configurations; index++) {
     for (const [size, locations] of GROUPS) {
-      const asked = size === '32x10' ? [...EXACT, ...OTHERS, ...OTHER_ALPHAS] : OTHERS;
+      const otherAlphas = index < extent.alphas ? OTHER_ALPHAS : [];
+      const asked = size === '32x10' ? [...EXACT, ...OTHERS, ...otherAlphas] : OTHERS;
       yield* measureOne(extent, size, locations, index, asked);
     }
   }
@@ -92,5 +95,11 @@ export class Runs {
           (run.pricing === pricing || alpha === '0'),
       )
       .sort((a, b) => a.seed - b.seed);
+  }
+
+  /** The optimum at one α for Fig. 5, on the configurations that were planned with every α. */
+  atAlpha(locations: number, alpha: string, pricing: Pricing): Run[] {
+    const seeds = new Set(this.of('32x10', locations, 'optimal', '0').map(({ seed }) => seed));
+    return this.of('32x10', locations, 'optimal', alpha, pricing).filter(({ seed }) => seeds.has(seed));
   }
 }

@@ -27,7 +27,7 @@ export function alphaTable(runs: Runs, pricing: Pricing): string {
     ALPHAS.map((alpha) => [
       alpha,
       ...[2, 5].flatMap((locations) => {
-        const list = runs.of('32x10', locations, 'optimal', alpha, pricing);
+        const list = runs.atAlpha(locations, alpha, pricing);
         return metrics.map(([, metric, digits]) => text(estimate(valuesOf(list, metric)), digits));
       }),
     ]),
