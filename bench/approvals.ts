@@ -1,4 +1,4 @@
-/** `npm run bench -- approvals`: a person approves a plan hours later. bench/results/approvals.md has the method. */
+/** `npm run bench -- approvals`: a person approves a plan hours later. bench/methods.md has the method. */
 import { oneOf, readFlags } from '../client/terminal/flags.ts';
 import { type LateResult, playLateApproval } from '../test/suites/simulated/approvals/day.ts';
 

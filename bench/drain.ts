@@ -1,4 +1,4 @@
-/** `npm run bench -- drain DUMP...`: how many nodes each drain command can empty. See results/drain.md for the method. */
+/** `npm run bench -- drain DUMP...`: how many nodes each drain command can empty. See bench/methods.md for the method. */
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import { loadCluster } from '../client/cluster/source.ts';

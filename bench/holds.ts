@@ -1,4 +1,4 @@
-/** `npm run bench -- holds cost|releases KIND:NODES:SEED…`. bench/results/holds.md has the method. */
+/** `npm run bench -- holds cost|releases KIND:NODES:SEED…`. bench/methods.md has the method. */
 import { oneOf, readFlags } from '../client/terminal/flags.ts';
 import { nodesToRemove } from '../src/model/plan/removable.ts';
 import type { Plan } from '../src/model/plan.ts';

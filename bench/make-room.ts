@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- make-room [SEED…]`: `makeRoom` on replayed GPU traces, and consolidation of shared cards, each beside
- * a greedy. bench/results/make-room.md has the method.
+ * a greedy. bench/methods.md has the method.
  */
 import { embedded } from '../client/planner/embedded.ts';
 import { type Options, resolveOptions } from '../src/model/options.ts';

@@ -1,4 +1,4 @@
-/** `npm run bench -- new-application FIRST_SEED COUNT`: `makeRoom` with calls. bench/results/make-room.md has the method. */
+/** `npm run bench -- new-application FIRST_SEED COUNT`: `makeRoom` with calls. */
 import type { Snapshot } from '../src/model/snapshot.ts';
 import { sum } from '../src/solver/core/sum.ts';
 import { measure, printRow } from './fleets/measure.ts';

@@ -1,4 +1,4 @@
-/** `npm run bench -- rebalance`: spreading after a zone's outage, beside priced soft spreads (`results/rebalance.md`). */
+/** `npm run bench -- rebalance`: spreading after a zone's outage, beside priced soft spreads. */
 import { embedded } from '../client/planner/embedded.ts';
 import { applyPlan } from '../src/model/apply-plan.ts';
 import type { Plan } from '../src/model/plan.ts';

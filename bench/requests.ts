@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- requests`: the requests that are lost while pods move between real nodes. bench/results/requests.md
+ * `npm run bench -- requests`: the requests that are lost while pods move between real nodes. bench/methods.md
  * has the method. Finished rounds are kept in .tmp/requests until the code changes.
  */
 

@@ -1,4 +1,4 @@
-/** `npm run bench -- servers [disk | waits | upload | replicas | lock]…`: what a service holds. The method is in bench/results/servers.md. */
+/** `npm run bench -- servers [disk | waits | upload | replicas | lock]…`: what a service holds. bench/README.md describes the parts. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

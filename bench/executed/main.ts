@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readFlags } from '../../client/terminal/flags.ts';
@@ -6,7 +5,6 @@ import { install } from '../../test/suites/cluster/runs/run.ts';
 import { startCluster } from '../../test/suites/cluster/start.ts';
 import { ownDigest } from '../lib/code-digest.ts';
 import { configuration, type Size, seedsOf } from '../paper/configurations.ts';
-import { fill } from '../paper/document.ts';
 import { measure, type Scheme } from '../paper/measure.ts';
 import { draw } from '../paper/plot.ts';
 import { ALPHA, GROUPS } from '../paper/runs.ts';
@@ -19,10 +17,10 @@ import { PROFILE } from './scheduler.ts';
  * The paper's schemes carried out on a real control plane: `npm run bench:executed`. Each configuration of `bench:paper` is brought to life, and
  * changed by `kubectl restow apply` (optimal, heuristic) or by rollouts that kube-scheduler places (RC, RU).
  *
- *   npm run bench -- executed [--seeds 10] [--series NAME | --commit HASH] [--groups 32x10:2,32x10:5] [--schemes RC,RU] [--runs FILE] [--write] [--json]
+ *   npm run bench -- executed [--seeds 10] [--series NAME | --commit HASH] [--groups 32x10:2,32x10:5] [--schemes RC,RU] [--runs FILE] [--plots DIR] [--json]
  *
  * --groups: sizes and numbers of locations. --runs: what has been measured is added there, line by line, and the same code does not measure it again.
- * --write: the table into bench/paper/results.md, and the plots into bench/results/paper.
+ * --plots: writes the plots into that folder.
  */
 const { values } = readFlags(process.argv.slice(2), {
   seeds: { type: 'string', default: '10' },
@@ -31,10 +29,9 @@ const { values } = readFlags(process.argv.slice(2), {
   groups: { type: 'string', default: '32x10:2,32x10:5' },
   schemes: { type: 'string', default: 'optimal,heuristic,RC,RU' },
   runs: { type: 'string' },
-  write: { type: 'boolean', default: false },
+  plots: { type: 'string' },
   json: { type: 'boolean', default: false },
 });
-const root = join(import.meta.dirname, '../..');
 /** As in the paper, which has no optimum in the large scenario. */
 const SCHEMES: Readonly<Record<Size, readonly Scheme[]>> = {
   '32x10': ['optimal', 'heuristic', 'RC', 'RU'],
@@ -88,18 +85,10 @@ const sorted = rows.toSorted((a, b) => orderOf(a) - orderOf(b) || a.seed - b.see
 console.log(
   values.json ? JSON.stringify({ commit, rows: sorted }) : `${tableOf(sorted)}\n\n${modelTableOf(sorted)}`,
 );
-if (values.write) {
-  const document = join(root, 'bench/paper/results.md');
-  const about = `Seeds of the series \`${commit}\`.`;
-  const table = `${about}\n\n${tableOf(sorted)}`;
-  writeFileSync(
-    document,
-    fill(readFileSync(document, 'utf8'), { table, model: modelTableOf(sorted) }, 'bench:executed'),
-  );
-  mkdirSync(join(root, 'bench/results/paper'), { recursive: true });
+if (values.plots !== undefined) {
+  mkdirSync(values.plots, { recursive: true });
   for (const panel of panelsOf(sorted))
-    writeFileSync(join(root, `bench/results/paper/${panel.name}.svg`), `${await draw(panel)}\n`);
-  execFileSync(join(root, 'node_modules/.bin/biome'), ['format', '--write', document], { cwd: root });
+    writeFileSync(join(values.plots, `${panel.name}.svg`), `${await draw(panel)}\n`);
 }
 
 function linesOf(file: string): Row[] {

@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- fleets [quality|peers|scale|alibaba|paper] [--nodes 8,40] [--seeds 2] [--first-seed N]`: the default
  * strategy on clusters with many small pods. Seeds derive from the commit.
- * bench/results/solver.md has the method of `quality`, and bench/README.md that of the others.
+ * bench/README.md has the methods.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

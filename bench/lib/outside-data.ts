@@ -22,7 +22,7 @@ const SOURCES = {
   'alibaba/openb_node_list_all_node.csv': alibaba('v2023/csv/openb_node_list_all_node.csv'),
   'alibaba/openb_pod_list_default.csv': alibaba('v2023/csv/openb_pod_list_default.csv'),
   alibaba: `openb_node_list_all_node.csv and openb_pod_list_default.csv from ${alibaba('v2023/csv')}`,
-  repricing: 'the seven price tables that bench/results/repricing.md lists',
+  repricing: 'the seven price tables that bench/methods.md lists',
   roadef2012: 'model_a1_N.txt and assignment_a1_N.txt, for N from 1 to 5, of the ROADEF/EURO challenge 2012',
   'packing/monaci': "the .txt files of Monaci's instances for variable-size bin packing",
   usage:

@@ -1,5 +1,5 @@
 /** `npm run bench -- namespaces [-- SEED]`: measurement accuracy, and cost plans and the four policies on real packets. */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { random } from '../../src/workloads/random.ts';
@@ -102,7 +102,9 @@ for (const [scheme, flags] of Object.entries(SCHEMES)) {
     `| ${scheme} | ${mean(bills).toFixed(3)} | ${row.map(({ milliseconds }) => milliseconds.toFixed(0)).join(' | ')} | ${met} of ${PLACEMENTS} |`,
   );
 }
-writeFileSync(join(import.meta.dirname, '../results/network.svg'), await plot(points));
+const plotFolder = join(import.meta.dirname, '../../.tmp');
+mkdirSync(plotFolder, { recursive: true });
+writeFileSync(join(plotFolder, 'network.svg'), await plot(points));
 await Promise.all(hosts.map((host) => host.network('clear').output()));
 console.log(
   `Restored by clear: ${hosts.filter((host, i) => host.rules() === originalRules[i]).length} of ${NODES}; load average ${loadavg()[0]}`,

@@ -1,4 +1,4 @@
-/** `npm run bench -- real`: the agent beside the real autoscalers. bench/results/real.md has the method. */
+/** `npm run bench -- real`: the agent beside the real autoscalers. bench/methods.md has the method. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';

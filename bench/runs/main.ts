@@ -1,4 +1,4 @@
-/** `npm run bench -- runs`: whole runs on large, changing clusters. bench/results/runs.md has the method. */
+/** `npm run bench -- runs`: whole runs on large, changing clusters. bench/methods.md has the method. */
 import { execFileSync } from 'node:child_process';
 import { oneOf, readFlags } from '../../client/terminal/flags.ts';
 import { printRow } from '../fleets/measure.ts';

@@ -1,4 +1,4 @@
-/** A pool of twelve nodes rolls onto a new one, by `restow drain` and by `kubectl drain`. bench/results/drain.md has the figures. */
+/** A pool of twelve nodes rolls onto a new one, by `restow drain` and by `kubectl drain`. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
