@@ -8,7 +8,10 @@ import { type Snapshot, workloadKey } from '../snapshot.ts';
 
 /** Keeps the empty nodes without which topology hints would change. Even a plan without moves would remove them. */
 export function withHintedNodes(given: Snapshot, options: Options): Options {
-  if (goalOf(options) !== 'save' || !given.workloads.some(({ routing }) => routing === 'zone-hints'))
+  if (
+    !['save', 'repair'].includes(goalOf(options)) ||
+    !given.workloads.some(({ routing }) => routing === 'zone-hints')
+  )
     return options;
   const snapshot = withStandIns(given);
   const changes = hintChangesIn(snapshot);

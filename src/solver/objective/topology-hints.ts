@@ -3,7 +3,7 @@
  * can therefore leave its callers with fewer replicas, although no pod changes its zone.
  */
 
-import { isHarmless } from '../../model/bill/hint-charges.ts';
+import { addedCharge, isHarmless } from '../../model/bill/hint-charges.ts';
 import { hintedEndpoints } from '../../model/network/topology-hints.ts';
 import type { HintedRouting, LocalRouting } from '../../model/problem/routing-form.ts';
 import { hasDemands, type Problem, type Schedule } from '../../model/problem.ts';
@@ -13,22 +13,27 @@ import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../core/schedule.ts';
 import type { Outcome } from '../core/strategy.ts';
 import { sum } from '../core/sum.ts';
 import { hintChangesAfter } from '../costs/hint-changes.ts';
-import { trivialBounds } from '../costs/levels.ts';
+import { better, type Score, trivialBounds } from '../costs/levels.ts';
 import { progressAfter } from '../costs/progress.ts';
+import { unrepairedPrice } from '../costs/repair.ts';
 import { placesAfter } from '../side-rules/place-counts.ts';
 import { startAfter } from '../side-rules/start.ts';
 import { isFeasible } from '../state/feasibility.ts';
 import { endStateOf, isAllowedEnd } from './end-state.ts';
 import { fitsNodes } from './fit-nodes.ts';
-import { isPreferred } from './objective.ts';
+import { isPreferred, scoreOf } from './objective.ts';
 
 export type HintedProblem = Problem & { readonly routing: LocalRouting & { readonly hints: HintedRouting } };
 
 const TOLERANCE = 1e-9;
 
+function hasHints(problem: Problem): problem is HintedProblem {
+  return problem.routing?.hints !== undefined;
+}
+
 /** Whether hints limit which nodes a plan may remove. Moves that the request dictates all stay. */
 export function isHinted(problem: Problem): problem is HintedProblem {
-  return problem.routing?.hints !== undefined && !hasDemands(problem) && !problem.target;
+  return hasHints(problem) && !hasDemands(problem) && !problem.target;
 }
 
 /** Whether the hints overload no replica after the schedule, and send no more paid traffic between zones. */
@@ -47,14 +52,39 @@ export function keepsHints(problem: Problem, schedule: Schedule): boolean {
 /** Gives up emptied nodes until the schedule keeps the hints. */
 export function cutToHints(problem: HintedProblem, whole: Schedule): Schedule {
   let schedule = whole;
-  while (!keepsHints(problem, schedule)) schedule = withOneMoreNode(problem, schedule);
+  while (!keepsHints(problem, schedule)) schedule = withOneMoreNode(problem, schedule) ?? EMPTY_SCHEDULE;
   return schedule === whole || isPreferred(problem, schedule, EMPTY_SCHEDULE) ? schedule : EMPTY_SCHEDULE;
 }
 
-/** The outcome after `cutToHints`. The bound stays that of the whole plan, so the gap shows what the cut costs. */
+/** A drain or a repair may change the hints. It gives up further emptied nodes if they save less than the traffic that they add. */
+function cutToPayingNodes(problem: HintedProblem, whole: Schedule): Schedule {
+  const addedBy = (schedule: Schedule): number => {
+    const { spare, held } = endStateOf(problem, schedule);
+    return Number(addedCharge(hintChangesAfter(problem, schedule, [...spare, ...held])) / problem.moneyUnit);
+  };
+  const billed = (schedule: Schedule): Score => {
+    const score = scoreOf(problem, schedule);
+    return { ...score, price: score.price + addedBy(schedule) };
+  };
+  const unrepaired = unrepairedPrice(problem, whole);
+  const keepsGoal = (part: Schedule, node: number): boolean =>
+    problem.price[node] < problem.surcharge && unrepairedPrice(problem, part) <= unrepaired;
+  let best = { schedule: whole, score: billed(whole) };
+  let schedule: Schedule | undefined = whole;
+  while (addedBy(schedule) > 0) {
+    schedule = withOneMoreNode(problem, schedule, keepsGoal);
+    // Later cuts only add nodes, so they cannot win either.
+    if (!schedule || !better(problem, scoreOf(problem, schedule), best.score)) break;
+    const score = billed(schedule);
+    if (better(problem, score, best.score)) best = { schedule, score };
+  }
+  return best.schedule;
+}
+
+/** The outcome after the cut for its goal. The bound stays that of the whole plan, so the gap shows what the cut costs. */
 export function withinHints<Found extends Outcome>(problem: Problem, found: Found): Found {
-  if (!isHinted(problem) || found.missing || found.breaksRules) return found;
-  const schedule = cutToHints(problem, found.schedule);
+  if (!hasHints(problem) || problem.target || found.missing || found.breaksRules) return found;
+  const schedule = (hasDemands(problem) ? cutToPayingNodes : cutToHints)(problem, found.schedule);
   if (schedule === found.schedule) return found;
   return {
     ...found,
@@ -131,7 +161,11 @@ function loadsAfter(problem: HintedProblem, schedule: Schedule, cpu: number[], t
 }
 
 /** Cancels the moves off one emptied node: if the rules allow, the cheapest in the zone that shrinks most. */
-function withOneMoreNode(problem: HintedProblem, schedule: Schedule): Schedule {
+function withOneMoreNode(
+  problem: HintedProblem,
+  schedule: Schedule,
+  mayStay: (part: Schedule, node: number) => boolean = () => true,
+): Schedule | undefined {
   const stays = stayingAfter(problem, schedule);
   const shares = sharesLeft(problem, stays);
   const { groupNode, price, routing } = problem;
@@ -140,12 +174,15 @@ function withOneMoreNode(problem: HintedProblem, schedule: Schedule): Schedule {
   const emptied = [...new Set(rows.map(([group]) => groupNode[group]))]
     .filter((node) => !stays(node))
     .sort((a, b) => left(a) - left(b) || price[a] - price[b] || a - b);
-  const part = emptied
-    .values()
-    .map((node) => toSchedule(rows.filter(([group]) => groupNode[group] !== node)))
-    .find(
-      (each) =>
-        isFeasible(problem, each) && fitsNodes(problem, each) && isAllowedEnd(endStateOf(problem, each)),
-    );
-  return part ?? EMPTY_SCHEDULE;
+  for (const node of emptied) {
+    const part = toSchedule(rows.filter(([group]) => groupNode[group] !== node));
+    if (
+      mayStay(part, node) &&
+      isFeasible(problem, part) &&
+      fitsNodes(problem, part) &&
+      isAllowedEnd(endStateOf(problem, part))
+    )
+      return part;
+  }
+  return undefined;
 }

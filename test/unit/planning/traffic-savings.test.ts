@@ -156,6 +156,22 @@ describe('topology hints', () => {
     expect([movesOf(found), trafficOf(found)]).toEqual([['c2>c1'], [0, 1402]]);
   });
 
+  test('stay on where a drain or a repair need not turn them off', async () => {
+    for (const each of [dump, hinted(THREE)]) {
+      const repaired = await plan(each, ...CALLS, '--repair');
+      expect([nodesToRemove(repaired), trafficOf(repaired)]).toEqual([[], [0, 0]]);
+    }
+    const apps = [
+      app('web', THREE),
+      app('api', 'a1 b1 c2'),
+      app('job', 'a3 b3 c3'),
+      service('api', {}, HINTS),
+    ];
+    const wider = file(dumpOf(machines(`${SIX} a3 b3 c3`), anchors('a1 a2 b1 b2 c1'), ...apps));
+    const drained = await plan(wider, ...CALLS, '--drain', 'a3,b3,c3');
+    expect([nodesToRemove(drained), trafficOf(drained)[1]]).toEqual([['a3', 'b3', 'c3'], 0]);
+  });
+
   test("count in the agent's guard", async () => {
     const priced = await snapshotOf(dump, ...CALLS);
     const request = { snapshot: { ...priced, trafficPrices: [] }, options: {} };
