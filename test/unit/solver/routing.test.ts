@@ -4,6 +4,7 @@ import { resolveOptions, STRATEGY_CHOICES } from '../../../src/model/options.ts'
 import { toProblem } from '../../../src/model/to-problem.ts';
 import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { type ScheduleRow, toSchedule } from '../../../src/solver/core/schedule.ts';
+import { hintChangesAfter } from '../../../src/solver/costs/hint-changes.ts';
 import { isFeasible } from '../../../src/solver/state/feasibility.ts';
 import { random } from '../../generate/random.ts';
 import { routedRequest } from '../../generate/routing.ts';
@@ -39,9 +40,13 @@ test('the solver and the checker agree on random moves under local routing', () 
           ],
         );
       const violations = violationsOf(snapshot, options, problem, toSchedule(rows));
-      expect(isFeasible(problem, toSchedule(rows)), `seed ${seed}: ${violations[0]?.message}`).toBe(
-        violations.length === 0,
+      const changesHints = hintChangesAfter(problem, toSchedule(rows), []).some(
+        ({ turnsOff, handed }) => turnsOff || handed > 0,
       );
+      expect(
+        isFeasible(problem, toSchedule(rows)) && !changesHints,
+        `seed ${seed}: ${violations[0]?.message}`,
+      ).toBe(violations.length === 0);
       if (violations.length === 0) valid++;
       if (violations.length === 1) refusedBy.add(violations[0].rule);
     }

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { figuresOf } from '../../../../client/agent/published.ts';
 import { reportMetrics } from '../../../../client/agent/report-metrics.ts';
+import { withTrafficPrices } from '../../../../src/model/request/traffic-prices.ts';
 import { billOf } from '../../../../src/planning/realized-saving.ts';
 import { monthlyAmount } from '../../../../src/planning/report/wording.ts';
 import { harness } from '../../client/cli/harness.ts';
@@ -66,7 +67,7 @@ test.each([...examples, ['idle', withIdle]])(
       monthlyBill: expected.bill,
       possibleMonthlySaving: expected.saving,
     });
-    const { currency, perHour: billPerHour } = billOf(snapshot);
+    const { currency, perHour: billPerHour } = billOf(withTrafficPrices(snapshot));
     const cycle = {
       mode: 'report',
       at: 0,
