@@ -34,7 +34,8 @@ const crowded = {
 };
 const EXAMPLES = [
   ...['hand', 'paper', 'boutique', 'shop'].map((name) => example(`${name}/snapshot.json`)),
-  ...['multi-cloud', 'nomad', 'what-if'].map((name) => example(`${name}/snapshot.yaml`)),
+  example('nomad/snapshot.yaml'),
+  recordAt(parseDocument(readFileSync('examples/multi-cloud/snapshot.yaml', 'utf8'))),
   ...['bill/egress.json', 'bill/dump.json', 'cluster/objects.json', 'usage/dump.json'].map((name) =>
     example(name),
   ),
