@@ -110,7 +110,9 @@ test("a work limit, such as the agent's, does not force a full search", async ()
   expect(plan.work).toBeLessThan(earlier.work / 5);
 });
 
-test('a drain keeps the earlier moves, and also empties a node that they fill', async () => {
+test('a drain keeps the earlier moves, and also empties a node that they fill', {
+  tags: 'slow',
+}, async () => {
   const { optionsHash: _, ...trusted } = from;
   const drained = (nodes: string[]) => planOf(snapshot, { reserve, from: trusted, drain: { nodes } });
   expect((await drained(from.emptied?.slice(0, 1) ?? [])).slots).toEqual(earlier.slots);

@@ -82,7 +82,9 @@ test('the floor of allowRecreate restarts the replicated workloads, whether or n
   }
 });
 
-test('a plan has the same bytes whether its floor is known, searched, or searched in stored steps', async () => {
+test('a plan has the same bytes whether its floor is known, searched, or searched in stored steps', {
+  tags: 'slow',
+}, async () => {
   const snapshot = cluster(30, 2);
   const options: Options = { reserve, restarts: 'replicated' };
   // The solver's version is part of the key under which a result is remembered.

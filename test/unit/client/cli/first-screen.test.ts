@@ -273,7 +273,9 @@ test.each([
   expect((await restow('plan', dump)).text).toMatch(/^Save (?!.*annotation)/);
 });
 
-test('a wide gap gets the flag for a longer search, unless the user has set a limit', async () => {
+test('a wide gap gets the flag for a longer search, unless the user has set a limit', {
+  tags: 'slow',
+}, async () => {
   const advice = 'A longer search may find a better plan: add --time-limit 2m.\n';
   expect(await screenOf(file(list(big, small, web)), ...NO_RESERVE)).not.toContain(advice);
   // Without work, the search leaves the gap that the default limit leaves on a hard cluster.
