@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { applyPlan } from '../../../src/model/apply-plan.ts';
 import {
   adminKey,
   audit,
@@ -172,10 +173,16 @@ export const approvals: Cases = {
 
     await call('POST', `${newer}/claims`, { seconds: 600, repairs: true });
     await call('POST', `${newer}/claims/1/end`, { result: 'failed', reason: 'The window has closed.' });
-    const workloads = changed.workloads.filter(({ replicas }) => !replicas.n1);
+    // One of the two moves is made, and the other workload of n1 is deleted.
+    const { plan } = await call('GET', newer);
+    const { workloads: moved } = applyPlan(changed, { slots: [{ moves: plan.slots[0].moves.slice(0, 1) }] });
+    const workloads = moved.filter(({ replicas }) => !replicas.n1);
     await call('PUT', 'deployments/aged/snapshot', { nodes: changed.nodes, workloads });
     await page.reload();
-    await see(region(page, 'Decision'), /Failed.*Partly applied.*1 of 1 node empty or gone \(n1\)/);
+    await see(
+      region(page, 'Decision'),
+      /Failed.*Partly applied.*1 of 1 node empty or gone \(n1\), and 1 of 2/,
+    );
     await audit(page, 'partial');
   },
 
