@@ -154,7 +154,8 @@ async function takesPersonFirst() {
 async function staysInTwoDatacenters(label: string) {
   const cluster = twoDatacenters(label);
   const { warnings, output, removable } = await play(cluster, {});
-  assert.deepEqual([warnings, output, removable.length], ['', 'applied\n', 2]);
+  assert.match(warnings, /^Warning: Nodes stay to keep .* in two zones\..*\n$/);
+  assert.deepEqual([output, removable.length], ['applied\n', 2]);
   for (const { replicas } of cluster.workloads)
     assert.deepEqual(replicas.map((each) => each.node[0]).sort(), ['a', 'b']);
 }
