@@ -20,10 +20,10 @@ export function movesOf(plan: Plan): ListedMove[] {
 }
 
 function factsOf(plan: Plan): [label: string, text: string][] {
-  const { bill, cost, opened = [], slots, assumptions, warnings } = plan;
+  const { bill, cost, opened = [], slots, assumptions, unpriced } = plan;
   const doubts = [
     assumptions?.estimatedPrices ? ', estimated' : '',
-    warnings.some(({ code }) => code === 'no-price') ? ', without the nodes that have no price' : '',
+    unpriced ? ', without the nodes that have no price' : '',
   ].join('');
   const facts: [string, string][] = [
     [

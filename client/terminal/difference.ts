@@ -26,7 +26,7 @@ export interface Shortfall {
  * @param cautions come before the plan's warnings
  */
 export function difference(
-  { slots, cost, bill, warnings, options, placement }: Plan,
+  { slots, cost, bill, unpriced, warnings, options, placement }: Plan,
   remaining: readonly Slot[] = slots,
   cautions: readonly Caution[] = [],
   evictions = 0,
@@ -67,7 +67,7 @@ export function difference(
       ? []
       : [
           emptied.length === 0 ? 'Empties no nodes' : `Empties: ${emptied.join(', ')}`,
-          savingLine({ cost, bill, warnings }, shortfall),
+          savingLine({ cost, bill, unpriced }, shortfall),
         ]),
     ...condensed(cautions).map((text) => `Caution: ${text}`),
     ...condensed(ofMoved(relevant, { placement, slots: remaining })).map((text) => `Warning: ${text}`),
@@ -76,7 +76,7 @@ export function difference(
 }
 
 function savingLine(
-  { cost, bill, warnings }: Pick<Plan, 'cost' | 'bill' | 'warnings'>,
+  { cost, bill, unpriced }: Pick<Plan, 'cost' | 'bill' | 'unpriced'>,
   shortfall?: Shortfall,
 ): string {
   const [planned, { currency }] = [bill, cost];
@@ -85,7 +85,7 @@ function savingLine(
   const percent = shortfall
     ? savedPercent(money(planned.before), money(planned.before) - signedMoney(saved))
     : planned.savedPercent;
-  return `Saves ${saved} ${currency} per hour${warnings.some(isFinding('no-price')) ? '' : ` (${percent} %)`}, ${perMonth(saved)} ${currency} per month`;
+  return `Saves ${saved} ${currency} per hour${unpriced ? '' : ` (${percent} %)`}, ${perMonth(saved)} ${currency} per month`;
 }
 
 export function disruptionOf(slots: readonly Slot[], options: RestartOptions = {}): string {

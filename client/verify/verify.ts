@@ -129,10 +129,8 @@ function billNow(plan: Plan, snapshot: Snapshot): Verification['bill'] {
 }
 
 function costNow(plan: Plan, snapshot: Snapshot): Verification['cost'] {
-  const { cost, warnings } = plan;
-  const unknownThen = new Set(
-    warnings.flatMap(({ code, subject }) => (code === 'no-price' ? [subject] : [])),
-  );
+  const { cost } = plan;
+  const unknownThen = new Set(plan.unpriced);
   const paid = paidNodes(plan, snapshot);
   const prices = paid.map(({ pricePerHour }) => (pricePerHour === undefined ? 0n : money(pricePerHour)));
   return {

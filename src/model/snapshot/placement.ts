@@ -121,3 +121,8 @@ export function occupiedNodes(snapshot: Snapshot): Set<string> {
   }
   return occupied;
 }
+
+/** The names of the nodes without a price, sorted. */
+export function unpricedNodes({ nodes }: Pick<Snapshot, 'nodes'>): string[] {
+  return nodes.flatMap(({ name, pricePerHour }) => (pricePerHour === undefined ? name : [])).sort(byName);
+}

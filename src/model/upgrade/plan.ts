@@ -11,7 +11,13 @@ import { factsIn } from './facts.ts';
 import { upgradeWarning } from './warnings.ts';
 
 export function upgradePlan(plan: SavedPlan): Plan {
-  return withBill(withCurrentRules(plan));
+  return withUnpriced(withBill(withCurrentRules(plan)));
+}
+
+/** Versions up to 0.17 named the nodes without a price only in warnings. */
+function withUnpriced(plan: Plan): Plan {
+  const unpriced = plan.warnings.flatMap(({ code, subject }) => (code === 'no-price' ? subject : []));
+  return plan.unpriced || unpriced.length === 0 ? plan : { ...plan, unpriced };
 }
 
 /** Reads a plan that a server has stored. */

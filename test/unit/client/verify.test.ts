@@ -3,6 +3,7 @@ import { verificationTable } from '../../../client/verify/verification-table.ts'
 import { verify } from '../../../client/verify/verify.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { upgradePlan } from '../../../src/model/upgrade/plan.ts';
 import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 
@@ -76,10 +77,13 @@ test('a price that is not known is not zero, unless it was not known to the plan
   const silent = { ...node('silent'), labels: {} };
   const withSilent = await planned(silent);
   const snapshot = { nodes: [node(kept, '1'), silent], workloads: [web({ [kept]: 1, silent: 1 })] };
-  expect(verify(withSilent, snapshot)).toMatchObject({
-    outcome: 'achieved',
-    cost: { now: '1', withoutPrice: [] },
-  });
+  const { unpriced, ...ofEarlierRelease } = withSilent;
+  expect(unpriced).toEqual(['silent']);
+  for (const saved of [{ ...withSilent, warnings: [] }, upgradePlan(ofEarlierRelease)])
+    expect(verify(saved, snapshot)).toMatchObject({
+      outcome: 'achieved',
+      cost: { now: '1', withoutPrice: [] },
+    });
 });
 
 test('names a node that its autoscaler did not remove', () => {
