@@ -12,6 +12,7 @@ import type { RestartOptions } from '../../model/snapshot/restarts.ts';
 import { counted } from '../../model/values/counted.ts';
 import { someOf } from '../../model/values/prose.ts';
 import type { RequestChange } from '../right-sizing/request-change.ts';
+import { unweighedTraffic } from '../unweighed-traffic.ts';
 import { CHANGE, WHAT_IF } from '../what-if.ts';
 import { callsText, policyAim, slowerText } from './calls.ts';
 import { downtimeText } from './downtime.ts';
@@ -178,21 +179,6 @@ function outageMargin({ status, options }: Pick<Plan, 'status' | 'options'>): st
   const hasMargin =
     status === 'feasible' && outageLevels(options.reserve).length > 0 && !keepsAllNodes(options);
   return hasMargin ? '. Part of the gap is a margin for the scheduler in an outage' : '';
-}
-
-/** The objective rounds traffic down, by less than one part in so many of its charges. */
-const TRAFFIC_ROUNDING = 100n;
-
-/** The hourly charges that a plan's bill has and its objective leaves out, because only their rise counts. */
-export function unweighedTraffic({
-  bill,
-  objective,
-  options,
-}: Pick<Plan, 'bill' | 'objective' | 'options'>): bigint {
-  if (!bill.traffic || !objective.traffic || options.rebalance) return 0n;
-  const billed = signedMoney(bill.traffic.after);
-  const left = billed - signedMoney(objective.traffic.after);
-  return left * TRAFFIC_ROUNDING <= billed ? 0n : left;
 }
 
 /** What a proof or a gap leaves out: the charges of the calls for which only a rise counts. Empty if there are none. */
