@@ -1,4 +1,4 @@
-/** What the holds in today's pod templates cost, from one short search without them. */
+/** What the holds in today's pod templates cost, from one search without them. */
 
 import { termsWithoutHold } from '../../model/scheduling/hold-terms.ts';
 import { holdIn, isHeld } from '../../model/scheduling/holds.ts';

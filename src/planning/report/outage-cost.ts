@@ -8,7 +8,7 @@ import { figureText, limitField, priceSetting } from './price-setting.ts';
 import { forSafeguard } from './steps.ts';
 import { monthlyAmount, signedMoney } from './wording.ts';
 
-/** Adds the price of the smallest level whose room the plan gives up. It takes one short search. */
+/** Adds the price of the smallest level whose room the plan gives up. It takes one search. */
 export async function withOutageCost(
   resilience: Report['resilience'],
   solved: Solved,

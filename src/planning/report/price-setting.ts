@@ -53,7 +53,7 @@ export function gapOf(plan: Plan): number {
   return Number(levelOf(plan).gap);
 }
 
-/** The field that marks a figure as a limit, if a short search behind it ended far from its bound. */
+/** The field that marks a figure as a limit, if a search behind it ended far from its bound. */
 export function limitField(
   limit: FigureLimit,
   ...searched: readonly (Plan | undefined)[]
