@@ -85,3 +85,30 @@ test("the bill has past days, today's uploads and the applied plans, but no old 
     marks: [at('03T08:00:00Z')],
   });
 });
+
+test('the bill keeps the snapshots from before the first daily bill, as after an upgrade from 0.17', () => {
+  const at = (time: string) => Date.parse(`2027-01-${time}`);
+  const snapshots = [
+    ['04T09:00:00Z', '730'],
+    ['03T09:00:00Z', '1460'],
+    ['02T09:00:00Z', '2000'],
+    ['01T09:00:00Z', '3000'],
+  ].map(([time, monthly]) => ({
+    createdAt: `2027-01-${time}`,
+    confirmedAt: `2027-01-${time}`,
+    bill: { currency: 'USD', monthly },
+  }));
+  const days = ['2', '1'].map((perHour, i) => ({ date: `2027-01-0${i + 3}`, currency: 'USD', perHour }));
+  const items = [{ steps: [{ at: '2027-01-02T08:00:00Z' }] }];
+  const savings = { items, period: { to: '2027-01-04', days } };
+  expect(billSeries(snapshots as never, savings as never, at('04T12:00:00Z'))).toEqual({
+    points: [
+      [at('01T09:00:00Z'), 3000],
+      [at('02T09:00:00Z'), 2000],
+      [at('03'), 1460],
+      [at('04T09:00:00Z'), 730],
+      [at('04T12:00:00Z'), 730],
+    ],
+    marks: [at('02T08:00:00Z')],
+  });
+});
