@@ -14,7 +14,7 @@ import type { PriceBook } from '../../../src/prices/format.ts';
 import { mount } from './files.ts';
 import { mergedPrices } from './merged-prices.ts';
 import { isNetworkFile, withNetworkFiles } from './network.ts';
-import { isCatalog, isPriceFile, isTableInFolder, priceListsIn } from './price-lists.ts';
+import { isCatalog, isPriceFile, isTableInFolder, type PriceLists, priceListsIn } from './price-lists.ts';
 import type { Settings } from './settings.ts';
 
 export interface Input {
@@ -60,8 +60,21 @@ export async function convert({ files, network = [], ...input }: Conversion): Pr
   };
 }
 
-async function readCluster({ title, files, settings, ...input }: Conversion): Promise<Cluster> {
-  const { lists, notices } = await priceListsIn(files);
+/** Nobody has chosen a folder's price file. It may be an invoice, and must not get the folder refused. */
+async function readCluster(input: Conversion): Promise<Cluster> {
+  const found = await priceListsIn(input.files);
+  try {
+    return await readPriced(input, found);
+  } catch (error) {
+    if (!(error instanceof ReadError && found.lists.some(({ name }) => name.includes('/')))) throw error;
+    return readPriced(input, await priceListsIn(input.files, false));
+  }
+}
+
+async function readPriced(
+  { title, files, settings, ...input }: Conversion,
+  { lists, notices }: PriceLists,
+): Promise<Cluster> {
   const [only] = files;
   if (files.length === 1 && (await isPriceFile(only)))
     throw new ReadError(`${only.name}: this is a price file. Choose it together with a dump or snapshot`);

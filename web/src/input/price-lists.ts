@@ -10,6 +10,11 @@ const CLUSTER_CONTENT =
 /** Characters for the names of a folder's unused files. */
 const NAMES = 120;
 
+export interface PriceLists {
+  lists: File[];
+  notices: string[];
+}
+
 function depthOf({ name }: File): number {
   return name.split('/').length - 1;
 }
@@ -49,8 +54,9 @@ async function filtered(files: readonly File[], test: (file: File) => Promise<bo
 /**
  * Among several chosen files, these are the texts without any key of a dump or snapshot. A folder's only price file
  * is used if it lies at the top. A notice names the folder's other price files, catalogs and network files.
+ * @param usesFolder whether a folder's price file may be used
  */
-export async function priceListsIn(files: readonly File[]): Promise<{ lists: File[]; notices: string[] }> {
+export async function priceListsIn(files: readonly File[], usesFolder = true): Promise<PriceLists> {
   const { chosen = [], members = [] } = Object.groupBy(files.length > 1 ? files : [], (file) =>
     depthOf(file) > 0 ? 'members' : 'chosen',
   );
@@ -64,7 +70,7 @@ export async function priceListsIn(files: readonly File[]): Promise<{ lists: Fil
     isPriceFile,
   );
   const usable = priced.filter((file) => depthOf(file) === 1 && !isCatalog(file) && isReadable(file));
-  const used = usable.length === 1 ? usable : [];
+  const used = usesFolder && usable.length === 1 ? usable : [];
   const unused = [...priced, ...networks].filter((file) => !used.includes(file)).map(({ name }) => name);
   const notice = `Not used from the folder: ${someOf(unused.sort(), NAMES)}. To use a price file, catalog or network file, select it together with the dump under "Choose files".`;
   return { lists: [...lists, ...used], notices: unused.length > 0 ? [notice] : [] };
