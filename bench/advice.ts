@@ -6,11 +6,12 @@
 import { report as reportOf } from '../client/library.ts';
 import { screenAdvice, screenTop } from '../client/terminal/first-screen.ts';
 import { stepsTable } from '../client/terminal/steps-table.ts';
+import { signedMoney } from '../src/model/decimal.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
 import { tightPacking } from '../src/planning/report/advice.ts';
 import type { Report } from '../src/planning/report/format.ts';
-import { monthlyAmount, signedMoney } from '../src/planning/report/wording.ts';
+import { monthlyAmount } from '../src/planning/report/wording.ts';
 import { mixedFeatures } from '../test/generate/mixed-features.ts';
 
 const SEARCH = { workLimit: 200_000 };

@@ -1,4 +1,4 @@
-import { money } from '../../src/model/decimal.ts';
+import { money, signedMoney } from '../../src/model/decimal.ts';
 import { hasTrait, isFinding } from '../../src/model/findings/lookup.ts';
 import { keepsAllNodes } from '../../src/model/options/goals.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
@@ -6,7 +6,7 @@ import { savedPercent } from '../../src/model/score.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../src/model/snapshot/restarts.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { SERVICE_CUT_OFF } from '../../src/model/warnings/cut-off-services.ts';
-import { disruption, perMonth, signedMoney } from '../../src/planning/report/wording.ts';
+import { disruption, perMonth } from '../../src/planning/report/wording.ts';
 import { ofMoved } from '../../src/planning/unprotected.ts';
 import { condensed } from './layout.ts';
 import { textTable } from './text-table.ts';

@@ -54,6 +54,12 @@ export function money(input: string | number): bigint {
   return units;
 }
 
+/** Money from an amount that Restow computed. A sum may have more digits than `money` accepts. */
+export function signedMoney(amount: string): bigint {
+  const [whole, fraction = ''] = amount.split('.');
+  return BigInt(whole + fraction.padEnd(MONEY_SCALE, '0').slice(0, MONEY_SCALE));
+}
+
 /** The shortest plain decimal of an amount in 10⁻ˢᶜᵃˡᵉ: `0.192`, `-3`, `12`. */
 export function formatDecimal(units: bigint, scale: number): string {
   const negative = units < 0n;

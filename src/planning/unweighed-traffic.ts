@@ -1,4 +1,4 @@
-import { money } from '../model/decimal.ts';
+import { signedMoney } from '../model/decimal.ts';
 import type { Plan } from '../model/plan.ts';
 
 /** The objective rounds traffic down, by less than one part in so many of its charges. */
@@ -11,7 +11,7 @@ export function unweighedTraffic({
   options,
 }: Pick<Plan, 'bill' | 'objective' | 'options'>): bigint {
   if (!bill.traffic || !objective.traffic || options.rebalance) return 0n;
-  const billed = money(bill.traffic.after);
-  const left = billed - money(objective.traffic.after);
+  const billed = signedMoney(bill.traffic.after);
+  const left = billed - signedMoney(objective.traffic.after);
   return left * TRAFFIC_ROUNDING <= billed ? 0n : left;
 }

@@ -7,10 +7,10 @@ import { afterSlots, movesOf, withCurrentSlots } from '../../../src/later-checks
 import { tryDrain } from '../../../src/model/advice/drain-trial.ts';
 import { savedTraffic } from '../../../src/model/check/saved-traffic.ts';
 import { allowsMoves } from '../../../src/model/compliance.ts';
+import { signedMoney } from '../../../src/model/decimal.ts';
 import { billedNodes } from '../../../src/model/options/node-choice.ts';
 import { occupiedNodes } from '../../../src/model/snapshot/placement.ts';
 import { withoutReplicas } from '../../../src/planning/drain/pods.ts';
-import { signedMoney } from '../../../src/planning/report/wording.ts';
 import { againstGoal } from '../../../src/planning/run-goal.ts';
 import { downtimeOf, type RunSlot } from '../journal/approval.ts';
 import type { RepairInput } from './repair-input.ts';

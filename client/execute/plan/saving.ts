@@ -1,7 +1,6 @@
 /** Compares the saving that a run achieves with the one that its plan promised. */
-import { formatMoney, money } from '../../../src/model/decimal.ts';
+import { formatMoney, money, signedMoney } from '../../../src/model/decimal.ts';
 import { counted } from '../../../src/model/values/counted.ts';
-import { signedMoney } from '../../../src/planning/report/wording.ts';
 import type { Approval } from '../journal/approval.ts';
 import type { Progress } from '../journal/journal.ts';
 

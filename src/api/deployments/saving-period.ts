@@ -1,10 +1,9 @@
 /** A deployment's bills and its realized saving over some days, such as a month. */
 
 import { z } from '@hono/zod-openapi';
-import { formatMoney } from '../../model/decimal.ts';
+import { formatMoney, signedMoney } from '../../model/decimal.ts';
 import { Amount, Money } from '../../model/values/amounts.ts';
 import { type Bill, type BillHistory, realizedSaving } from '../../planning/realized-saving.ts';
-import { signedMoney } from '../../planning/report/wording.ts';
 import { BILL_DAYS, DAY_MS, dayOf } from '../../store/deployment-bills.ts';
 import { moment } from '../http/moments.ts';
 import { RequestProblem } from '../http/problem.ts';

@@ -4,6 +4,7 @@ import { connectionsAfter } from '../../model/advice/connections.ts';
 import { exceededDuringMoves } from '../../model/advice/slow-moves.ts';
 import { indexSnapshot } from '../../model/check/indexed-snapshot.ts';
 import { replay } from '../../model/check/replay.ts';
+import { signedMoney } from '../../model/decimal.ts';
 import { hasDistantLocations } from '../../model/network/distant-locations.ts';
 import { keepsAllNodes } from '../../model/options/goals.ts';
 import { inForceWithCalls, targetNodes } from '../../model/options/in-force.ts';
@@ -20,7 +21,7 @@ import type { CallOffer, Report } from './format.ts';
 import { priceSetting } from './price-setting.ts';
 import { type Advised, adviceNames } from './stated-flags.ts';
 import { atUsualEffort, OPTIMIZING } from './steps.ts';
-import { monthlyAmount, roughly, signedMoney } from './wording.ts';
+import { monthlyAmount, roughly } from './wording.ts';
 
 /** Unless it meets more limits, a faster plan must cut the mean round trip by this share. */
 const LEAST_CUT = 0.1;

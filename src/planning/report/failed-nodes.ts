@@ -1,13 +1,14 @@
 /** What a report says about nodes that are not Ready: where their pods go, and which part of the saving they are. */
 
 import { remedyFor } from '../../kubernetes/objects/pin-reasons.ts';
+import { signedMoney } from '../../model/decimal.ts';
 import { nodesToRemove } from '../../model/plan/removable.ts';
 import { ownerKey, ownerOfPart, workloadsByOwner } from '../../model/replicas/owners.ts';
 import { countsOf, occupiedNodes } from '../../model/snapshot/placement.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { sentence, someOf } from '../../model/values/prose.ts';
 import type { Solved } from '../solve-request.ts';
-import { monthlyAmount, roughly, signedMoney, sumOfPrices } from './wording.ts';
+import { monthlyAmount, roughly, sumOfPrices } from './wording.ts';
 
 export function failedNodes({ nodes }: Snapshot): Snapshot['nodes'] {
   return nodes.filter(({ ready, removableReason }) => ready === false && removableReason !== 'starting');

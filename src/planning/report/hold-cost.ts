@@ -1,5 +1,6 @@
 /** What the holds in today's pod templates cost, from one search without them. */
 
+import { signedMoney } from '../../model/decimal.ts';
 import { termsWithoutHold } from '../../model/scheduling/hold-terms.ts';
 import { holdIn, isHeld } from '../../model/scheduling/holds.ts';
 import { preferredTerms, requiredTerms } from '../../model/scheduling/node-selection.ts';
@@ -9,7 +10,7 @@ import type { Solve, Solved } from '../solve-request.ts';
 import type { Report } from './format.ts';
 import { figureText, limitField, priceSetting } from './price-setting.ts';
 import { forSafeguard, OPTIMIZING } from './steps.ts';
-import { monthlyAmount, signedMoney } from './wording.ts';
+import { monthlyAmount } from './wording.ts';
 
 /** Empty unless the search finds a lower bill. */
 export async function priceHolds(solved: Solved, solve: Solve): Promise<Pick<Report, 'existingHolds'>> {

@@ -1,6 +1,6 @@
 /** Splits a report's bill and saving by location. */
 
-import { formatMoney } from '../../model/decimal.ts';
+import { formatMoney, signedMoney } from '../../model/decimal.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { placesOf } from '../../model/places/tree.ts';
 import { nodesToRemove } from '../../model/plan/removable.ts';
@@ -9,7 +9,7 @@ import { byName, occupiedNodes } from '../../model/snapshot/placement.ts';
 import type { Node } from '../../model/snapshot.ts';
 import type { Solved } from '../solve-request.ts';
 import type { BillPart, Report } from './format.ts';
-import { formatAmount, monthlyAmount, signedMoney, sumOfPrices } from './wording.ts';
+import { formatAmount, monthlyAmount, sumOfPrices } from './wording.ts';
 
 type Sides = readonly [before: bigint, after: bigint];
 

@@ -1,12 +1,12 @@
 /** What it costs to keep the room for an outage that a plan gives up. */
 import { madeFatal } from '../../model/advice/outage-effects.ts';
-import { maxBigint } from '../../model/decimal.ts';
+import { maxBigint, signedMoney } from '../../model/decimal.ts';
 import { keepsAllNodes } from '../../model/options/goals.ts';
 import type { Solve, Solved } from '../solve-request.ts';
 import type { Report } from './format.ts';
 import { figureText, limitField, priceSetting } from './price-setting.ts';
 import { forSafeguard } from './steps.ts';
-import { monthlyAmount, signedMoney } from './wording.ts';
+import { monthlyAmount } from './wording.ts';
 
 /** Adds the price of the smallest level whose room the plan gives up. It takes one search. */
 export async function withOutageCost(

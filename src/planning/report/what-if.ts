@@ -1,7 +1,7 @@
 /** What a report says about added manifests. */
 
 import { laterTrafficRise } from '../../model/advice/later-traffic.ts';
-import { formatMoney, maxBigint, minBigint, money } from '../../model/decimal.ts';
+import { formatMoney, maxBigint, minBigint, money, signedMoney } from '../../model/decimal.ts';
 import { poolNameOf } from '../../model/options/openable.ts';
 import { ROLLOUT_OF } from '../../model/plan/plan-causes.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -12,7 +12,7 @@ import { counted } from '../../model/values/counted.ts';
 import { plain, someOf } from '../../model/values/prose.ts';
 import type { Solved } from '../solve-request.ts';
 import type { Report, ReportWarning } from './format.ts';
-import { monthlyAmount, roughly, signedMoney } from './wording.ts';
+import { monthlyAmount, roughly } from './wording.ts';
 
 type Room = NonNullable<Report['room']>;
 type Size = WhatIfFacts['workloads'][number]['before'];

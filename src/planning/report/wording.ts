@@ -1,6 +1,6 @@
 /** Amounts and claims, worded alike in the terminal, the reports and the page. */
 
-import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
+import { formatMoney, MONEY_SCALE, money, signedMoney } from '../../model/decimal.ts';
 import { type Coded, rankOf } from '../../model/findings/lookup.ts';
 import { keepsAllNodes } from '../../model/options/goals.ts';
 import { FAULT } from '../../model/options/objective.ts';
@@ -26,12 +26,6 @@ export const UNPRICED_NODES =
   'The plan may fill such nodes if they are in use. An empty one takes no pods until it has a price, which may be 0.';
 
 const CENT = 10n ** BigInt(MONEY_SCALE - 2);
-
-/** As `money`, but a saving may be negative, and a sum may be longer than a price. */
-export function signedMoney(amount: string): bigint {
-  const [whole, fraction = ''] = amount.split('.');
-  return BigInt(whole + fraction.padEnd(MONEY_SCALE, '0').slice(0, MONEY_SCALE));
-}
 
 /** The exact monthly amount of an hourly one. */
 export function monthlyAmount(perHour: bigint | string): string {

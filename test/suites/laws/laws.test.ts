@@ -2,13 +2,14 @@
 import { expect, test } from 'vitest';
 import type { CheckAnswer } from '../../../src/model/check/answer.ts';
 import { prepareCheck } from '../../../src/model/check/index.ts';
+import { signedMoney } from '../../../src/model/decimal.ts';
 import { derived } from '../../../src/model/options/inherit.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import type { PlaceScores } from '../../../src/model/place-scores.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
-import { monthlyAmount, signedMoney } from '../../../src/planning/report/wording.ts';
+import { monthlyAmount } from '../../../src/planning/report/wording.ts';
 import type { Explanation, Relaxation } from '../../../src/reasons/explanation.ts';
 import { liftRule } from '../../../src/reasons/lift-rules.ts';
 import { range } from '../../generate/zoned-regions.ts';

@@ -1,7 +1,6 @@
 /** Draws a plan of each kind with its cluster, applies it, and compares the bills before and after. */
 import assert from 'node:assert/strict';
-import { money } from '../../../../src/model/decimal.ts';
-import { signedMoney } from '../../../../src/planning/report/wording.ts';
+import { money, signedMoney } from '../../../../src/model/decimal.ts';
 import { random } from '../../../generate/random.ts';
 import { Cloud, LISTED, REMOVE } from '../acts/cloud.ts';
 import type { Story } from '../marks/site.ts';
