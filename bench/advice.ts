@@ -9,8 +9,8 @@ import { stepsTable } from '../client/terminal/steps-table.ts';
 import { signedMoney } from '../src/model/decimal.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
-import { tightPacking } from '../src/planning/report/advice.ts';
 import type { Report } from '../src/planning/report/format.ts';
+import { tightPacking } from '../src/planning/report/tight-packing.ts';
 import { monthlyAmount } from '../src/planning/report/wording.ts';
 import { mixedFeatures } from '../test/generate/mixed-features.ts';
 

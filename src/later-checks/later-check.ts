@@ -13,6 +13,7 @@ import { bindingHolds } from '../model/plan/holds.ts';
 import { rebind } from '../model/plan/rebind.ts';
 import { nodesToRemove } from '../model/plan/removable.ts';
 import { unpatchedServices } from '../model/plan/routing-patches.ts';
+import { rentedSpares } from '../model/plan/spares.ts';
 import type { Plan, PlanClaim } from '../model/plan.ts';
 import { isSavedPlan } from '../model/read-plan.ts';
 import { type PlanRequest, readPlanRequest } from '../model/read-request.ts';
@@ -170,9 +171,8 @@ function claimFor(plan: PlanClaim, snapshot: Snapshot, idle: readonly string[]):
   // Spare nodes are kept like any other, whatever they cost today. So they move from `reserve` and `room` to `keep`.
   const spare = [...(reserve?.nodes ?? []), ...(room?.nodes ?? [])].map(({ node }) => node);
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
-  const toRent =
-    reserve?.nodes.filter(({ node }) => !existing.has(node) && options.reserve?.newNodes?.includes(node)) ??
-    [];
+  const missing = new Set(rentedSpares(plan)).difference(existing);
+  const toRent = reserve?.nodes.filter(({ node }) => missing.has(node)) ?? [];
   const keep = { nodes: [...(options.keep?.nodes ?? []), ...spare, ...idle] };
   return {
     slots,

@@ -1,6 +1,6 @@
 import { type Goal, serves } from '../../../src/model/options/goals.ts';
-import { runMessage } from '../../../src/planning/report/advice.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
+import { runMessage } from '../../../src/planning/report/next.ts';
 import { OPTION_FLAGS } from '../../../src/planning/settings/flags.ts';
 import { pricesFileOf, withConfig } from '../../input/settings-file.ts';
 import { type Arguments, commandWords, connectionOf } from '../../terminal/command-line.ts';

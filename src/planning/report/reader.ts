@@ -2,13 +2,14 @@
 
 import { rankOf } from '../../model/findings/lookup.ts';
 import { undrainedNodes } from '../drain/obstacles.ts';
-import { headlineOf, tightPacking } from './advice.ts';
 import { obstacleText } from './drain.ts';
 import type { Next, Report, Step } from './format.ts';
+import { headlineOf } from './headline.ts';
 import { needsFields } from './needs.ts';
 import { NAMES } from './risks.ts';
 import { type Reader, settingNames } from './setting-names.ts';
 import { caveatsOf, factsOf } from './statements.ts';
+import { tightPacking } from './tight-packing.ts';
 import { joinedWarnings, namesSetting, warningFor } from './warning-text.ts';
 
 /** For steps that arrive before their report. */
