@@ -6,6 +6,7 @@ import { SPREAD_LEVELS } from '../../model/options/spread-level.ts';
 import type { Problem, YieldingSpread } from '../../model/problem.ts';
 import { sum } from '../core/sum.ts';
 import { exceptionsFor, rulesLiftedBy, spreadRule } from './rules.ts';
+import { leastPenalty } from './split-limits.ts';
 
 /** The work units of all probes, after which no further one starts. */
 const ALL_PROBES = 6_000_000;
@@ -57,7 +58,8 @@ export class SpreadSearches {
 
   /** @param least a bound on the penalty that holds without the spread */
   *all(least: number): Searches {
-    const first = yield { kind: 'first' };
+    const note = yield { kind: 'first' };
+    const first = { ...note, bound: Math.max(note.bound, leastPenalty(this.#problem, [])) };
     const rules = first.isDrained ? this.#rules.forRepair : this.#rules.forDrain;
     if (first.penalty > least && rules.length > 0) {
       this.isOpen = true;
@@ -124,6 +126,7 @@ export class SpreadSearches {
   /** Whether a plan that breaks only these rules meets as many demands. It then becomes the best. */
   *#tryWithout(lifted: readonly number[]): Searches<boolean> {
     const most = this.#best.penalty;
+    if (leastPenalty(this.#problem, lifted) > most) return false;
     const found = this.#work < ALL_PROBES ? yield { kind: 'probe', lifted, most } : undefined;
     this.#work += found?.work ?? 0;
     if (found && found.penalty <= most) this.#best = found;

@@ -10,6 +10,7 @@ import { checkWithWarnings } from '../../../src/reasons/check-warnings.ts';
 import { createEngine } from '../../../src/solver/core/highs.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';
+import { drawSnapshot } from '../../suites/changes/snapshots.ts';
 import { canDrain, drawOrder, lostLevels, type Order, snapshotOf } from './spread-orders.ts';
 
 const [FIRST, COUNT] = [Number(process.env['SEED'] ?? 1), Number(process.env['COUNT'] ?? 40)];
@@ -180,4 +181,37 @@ test('a repair keeps two regions if it can meet the limit in both', async () => 
     { repair: true },
   );
   expect([found.calls.keptAfter, found.placement[1].nodes]).toMatchObject([1, { n2: 1 }]);
+});
+
+test('a repair is proved quickly where no location is near enough to two regions', async () => {
+  const found = await plan(drawSnapshot(17_620).snapshot, { repair: true, workLimit: 150_000 });
+  expect([found.status, found.calls.keptAfter, found.bill.after]).toEqual(['optimal', 2, '0.642']);
+  expect(gaveWay(found)).toEqual(['region']);
+});
+
+describe('a repair between regions that are too far apart for the limit', () => {
+  const places = ['eu-central-1a', 'eu-west-3a', 'us-east-1a'];
+  const pairs = places.flatMap((from, i) =>
+    places.slice(i + 1).map((to) => ({ from, to, microseconds: 20_000 })),
+  );
+  const repaired = (db: object, reach: string) =>
+    plan(
+      {
+        nodes: places.map((place, n) => node(`n${n}`, place)),
+        workloads: [on('web', 1, 'n0 n2'), db],
+        calls: [{ from: 'web', to: 'db', reach, maxLatencyMicroseconds: 5000 }],
+        latency: { pairs },
+      },
+      { repair: true },
+    );
+
+  test('keeps two regions if each caller needs only its nearest callee', async () => {
+    const found = await repaired(on('db', 1, 'n0 n1'), 'nearest');
+    expect([found.calls.keptAfter, gaveWay(found)]).toEqual([1, []]);
+  });
+
+  test('keeps two regions if the limit stays missed in one', async () => {
+    const found = await repaired(on('db', 1, 'n0 n1', { movable: false }), 'all');
+    expect([found.calls.keptAfter, gaveWay(found)]).toEqual([0, []]);
+  });
 });
