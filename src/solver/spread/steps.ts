@@ -14,6 +14,9 @@ import { redirected } from './redirect.ts';
 import { brokenRules, spreadRule, withoutRules } from './rules.ts';
 import { type Note, probeWork, SpreadSearches, type Turn } from './searches.ts';
 
+/** A probe that has gained may go on to this many times its work, because gains come at long intervals. */
+const PATIENCE = 4;
+
 /** A run, with the work of all its steps. The further fields are set if a rule of the spread may give way. */
 export interface YieldingRun extends StepResult {
   spread?: SpreadRun;
@@ -28,7 +31,11 @@ interface SpreadRun {
   readonly probe?: YieldingRun | undefined;
   /** The best plan of all probes. */
   readonly probed?: Schedule | undefined;
+  /** The penalty of the probe that seeks the least, and its work at the look that first showed this penalty. */
+  readonly gain?: Pick<Note, 'penalty' | 'work'>;
 }
+
+type Probe = Extract<Turn, { kind: 'probe' }>;
 
 /** One step of a search on a problem in which no rule gives way. */
 type Step = (
@@ -54,7 +61,7 @@ export async function yieldingStep(
   if (!turn) throw new Error('The searches for the spread have ended');
   const field = turn.kind === 'first' ? 'strict' : turn.kind;
   const [own, spent] = [state[field], before?.work ?? 0];
-  const pause = pauseOf(problem, rules, turn, own?.work ?? 0);
+  const pause = pauseOf(problem, rules, turn, state, own?.work ?? 0);
   // The default limit makes `auto` end by itself, and leave a limit of the user's to the last search.
   const endsItself = turn.kind === 'probe' || (turn.kind === 'yielding' && !turn.isLast);
   const run = await step(
@@ -94,15 +101,25 @@ function replayed(
 function pauseOf(
   problem: Problem,
   { forDrain, forRepair }: YieldingSpread,
-  { kind }: Turn,
+  turn: Turn,
+  state: SpreadRun,
   spent: number,
 ): number {
-  const { first, most } = probeWork(problem);
-  if (kind === 'first' && forDrain.length + forRepair.length > 0) return first;
-  if (kind !== 'probe') return Infinity;
+  const { first } = probeWork(problem);
+  if (turn.kind === 'first' && forDrain.length + forRepair.length > 0) return first;
+  if (turn.kind !== 'probe') return Infinity;
   let pause = first;
   while (pause <= spent) pause *= 2;
-  return Math.min(pause, most);
+  return Math.min(pause, mostWork(problem, turn, state));
+}
+
+/**
+ * The work at which a probe gives up. No later search lifts the rules for a demand that the first probe leaves unmet, so
+ * that one goes on while it gains.
+ */
+function mostWork(problem: Problem, { seeksLeast }: Probe, { gain }: SpreadRun): number {
+  const earned = seeksLeast && gain ? Math.min(PATIENCE * gain.work, DEFAULT_WORK_LIMIT) : 0;
+  return Math.max(probeWork(problem).most, earned);
 }
 
 function searched(problem: Problem, { granted }: YieldingSpread, turn: Turn): Problem {
@@ -147,12 +164,14 @@ function lookedAt(
   if (turn.kind !== 'probe') return { ...state, notes: [...state.notes, note], work: 0 };
   const isFound = penalty <= turn.most;
   const isDecided = bound > turn.most || (turn.seeksLeast ? penalty === bound : isFound);
-  if (!isDecided && !run.done && run.work < probeWork(problem).most) return { ...state, work: 0 };
+  const hasGained = turn.seeksLeast && isFound && penalty !== state.gain?.penalty;
+  const paused = hasGained ? { ...state, probed: run.best, gain: { penalty, work: run.work } } : state;
+  if (!isDecided && !run.done && run.work < mostWork(problem, turn, paused)) return { ...paused, work: 0 };
   if (!isFound) return { ...state, probe: undefined, notes: [...state.notes, note], work: 0 };
   const { schedule, work } = withFewerBroken(problem, rules, run.best, turn.lifted);
   const broken = brokenRules(problem, turn.lifted, schedule);
-  const probed =
-    state.probed && byLoss(problem, rules, schedule, state.probed) >= 0 ? state.probed : schedule;
+  const earlier = turn.seeksLeast ? undefined : state.probed;
+  const probed = earlier && byLoss(problem, rules, schedule, earlier) >= 0 ? earlier : schedule;
   return { ...state, probe: undefined, probed, notes: [...state.notes, { ...note, broken }], work };
 }
 
