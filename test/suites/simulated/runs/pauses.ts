@@ -13,13 +13,15 @@ import { resume } from '../../../../client/commands/resume.ts';
 import { rollback } from '../../../../client/commands/rollback.ts';
 import { CommandLog } from '../../../../client/execute/nodes/command-log.ts';
 import { Reconciler } from '../../../../client/execute/reconcile.ts';
+import { Cloud, LISTED } from '../acts/cloud.ts';
 import { APPROVE_MODE } from '../approvals/approver.ts';
 import { ask } from '../approvals/person.ts';
 import { MINUTE } from '../cluster.ts';
 import type { Fleet } from '../large/fleet.ts';
 import { awaitMove, beginApply, migration, POLICY, startAgent, workloadsOn } from '../large/migration.ts';
 import type { Site, Story } from '../marks/site.ts';
-import { type Apps, PINNED } from '../rules/scene.ts';
+import { NODE_POOL } from '../ordinary/objects.ts';
+import { type Apps, PINNED, story } from '../rules/scene.ts';
 import { SimulatedService } from '../targets/service.ts';
 import { Client } from './client.ts';
 import { setStopSwitch } from './disturbances.ts';
@@ -41,9 +43,12 @@ function stopped(
 }
 
 /** Starts the service and an agent, and approves its first plan. @returns the plan's path */
-export async function approve(site: Site, policy: object = {}): Promise<string> {
+export async function approve(site: Site, policy: object = {}, config: object = {}): Promise<string> {
   new SimulatedService(() => []);
-  await site.startAgent({ ...APPROVE_MODE, emptied: 'karpenter' }, { ...POLICY, nodesPerSlot: 1, ...policy });
+  await site.startAgent(
+    { ...APPROVE_MODE, emptied: 'karpenter', ...config },
+    { ...POLICY, nodesPerSlot: 1, ...policy },
+  );
   await site.until(/^Requested/);
   const path = `/plans/${(await ask('GET', '/plans/latest')).id}`;
   await ask('POST', `${path}/approve`);
@@ -315,6 +320,25 @@ const OF_AGENT: readonly Story[] = [
       },
     ),
   ),
+  ...Object.entries({ applied: resume, failed: rollback }).map(([state, command]) => ({
+    ...story(
+      `a plan that adds nodes and is paused before its last slot can end as ${state}`,
+      { a: [5, 0, LISTED], b: [5, 0, LISTED], y: [1, 0, LISTED] },
+      { web: ['ab', 5000], full: ['y', 7900, PINNED] },
+      async ({ site }) => {
+        site.store.put(NODE_POOL);
+        new Cloud(site);
+        const plan = await approve(site, {}, { open: 'karpenter', catalog: true });
+        await site.until(/^Slot 1 of 2/);
+        await site.run(pause);
+        await site.until(/^Paused/);
+        assert.equal(await site.run(command), 0);
+        await site.until(ENDED);
+        assert.equal((await ask('GET', plan)).state, state);
+      },
+    ),
+    hasKarpenter: true,
+  })),
   stopped('an aborted plan fails, even if others have drained its nodes', THREE, async (fleet, site) => {
     const plan = await approve(site);
     await awaitMove(fleet);
