@@ -9,7 +9,7 @@ export interface Claim {
 
 /** Fields that are unchecked, or part of the moves. The second replay does not compute `network`, and `places`, `rules` and `traffic` describe the request. */
 const SKIPPED =
-  /^(slots\/\*\/moves|(inherited|unmet)\/\*\/message|strategy|binding|warnings|network|places|rules|traffic|work|snapshotDigest|questionDigest|solverVersion)/;
+  /^(slots\/\*\/moves|(inherited|unmet)\/\*\/message|strategy|binding|warnings|unpriced|network|places|rules|traffic|work|snapshotDigest|questionDigest|solverVersion)/;
 
 /** Every claim of a plan, one by one. */
 export function claimsOf(plan: PlanClaim): Claim[] {
