@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { collect } from '../../../../client/cluster/collect.ts';
 import { Kube } from '../../../../client/cluster/kube.ts';
-import { toSnapshot } from '../../../../src/kubernetes/to-snapshot.ts';
+import { toSnapshot } from '../../../../client/library.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { ErrorList } from '../../../../src/model/values/error-list.ts';
 import { random } from '../../../generate/random.ts';
 import { NAMESPACES } from '../../oracle/draw-pod-rules.ts';
 import { Report } from '../../oracle/report.ts';
@@ -57,10 +56,7 @@ export async function testScheduler(cases: Cases, seed: number, pods: number): P
 }
 
 async function snapshotOf(kube: Kube): Promise<Snapshot> {
-  const errors = new ErrorList();
-  const { snapshot } = toSnapshot((await collect(kube)).objects, {}, errors);
-  if (errors.total > 0) throw new Error(`no snapshot: ${JSON.stringify(errors)}`);
-  return snapshot;
+  return toSnapshot((await collect(kube)).objects).snapshot;
 }
 
 /** Scales up each movable Deployment by one, which gives the same pod as a plan's surge move. */
