@@ -81,7 +81,8 @@ export function driftWarnings(after: AfterPlan, free: Exposure): Warning[] {
     ? ` Use ${HOLD_SETTING} to ${looseIn(left).length > 0 ? 'reduce' : 'prevent'} this with node affinities, which may lower the saving.`
     : '';
   const message = riskText(after, free, false) + advice + selectorAdvice(after, left);
-  return [workloadsWarning('rollout-undoes', keysOf(after, loose), message)];
+  const warning = workloadsWarning('rollout-undoes', keysOf(after, loose), message);
+  return [helps ? { ...warning, flags: ['--hold-locations'] } : warning];
 }
 
 export function holdWarnings(after: AfterPlan, holds: Holds, left: Exposure): Warning[] {

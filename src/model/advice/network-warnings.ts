@@ -7,11 +7,10 @@ import { emptyNodes, endState } from '../check/end-state.ts';
 import { callerLatency } from '../check/latency-excess.ts';
 import { bothPlacements, reachedBy } from '../check/network-effects.ts';
 import { busiestLoad, loadGroups, loadViolations, overload } from '../check/replica-load.ts';
-import type { Started } from '../check/started-calls.ts';
 import { routerOf } from '../network/routers.ts';
 import { zoneOf } from '../network/routes.ts';
 import { countsForHints, hasTopologyHints } from '../network/topology-hints.ts';
-import { milliseconds, type PlanNetwork } from '../plan/network.ts';
+import { type CallChange, milliseconds, type PlanNetwork } from '../plan/network.ts';
 import type { Warning } from '../plan.ts';
 import { resourceUnits } from '../quantity.ts';
 import { isConverted } from '../snapshot/cluster-facts.ts';
@@ -21,7 +20,12 @@ import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import { counted } from '../values/counted.ts';
 import { slowMoveWarnings } from './slow-moves.ts';
 
-export function networkWarnings(snapshot: Snapshot, context: CheckContext, started?: Started): Warning[] {
+/** @param slowed the result of `slowedCalls` */
+export function networkWarnings(
+  snapshot: Snapshot,
+  context: CheckContext,
+  slowed: readonly CallChange[],
+): Warning[] {
   const effects = context.network?.();
   return [
     ...overloadedReplicas(context),
@@ -29,15 +33,19 @@ export function networkWarnings(snapshot: Snapshot, context: CheckContext, start
     ...(isConverted(snapshot) ? [] : nodeLocal(context)),
     ...slowMoveWarnings(context),
     ...changedHints(snapshot, context),
-    ...(effects ? [...slowerCalls(effects, { ...context, ...started }), ...missedLatency(effects)] : []),
+    ...slowedWarning(slowed),
+    ...(effects ? missedLatency(effects) : []),
   ];
 }
 
-/** A call that stays within a limit of its own, or within the floor of `keepLatency`, is no cause for concern. */
-function slowerCalls({ slower }: PlanNetwork, { indexed, options, replay }: CheckContext): Warning[] {
+/** The slower calls, but for those that stay within a limit of their own, or within the floor of `keepLatency`. */
+export function slowedCalls(
+  { slower }: PlanNetwork,
+  { indexed, options, replay }: CheckContext,
+): CallChange[] {
   const [, after] = bothPlacements(indexed, replay);
   const calls = new Map(indexed.allCalls?.map((call) => [call.subject, call]));
-  const [worst, ...others] = slower.filter(({ from, to }) => {
+  return slower.filter(({ from, to }) => {
     const call = calls.get(`${from} -> ${to}`) as CallFacts;
     const callees = new Set(after(call.to).keys());
     const limit = call.limit ?? options.latencyFloorMicroseconds ?? DEFAULT_LATENCY_FLOOR;
@@ -45,6 +53,9 @@ function slowerCalls({ slower }: PlanNetwork, { indexed, options, replay }: Chec
       .keys()
       .some((g) => callerLatency(indexed.network, call, g, callees) > limit);
   });
+}
+
+function slowedWarning([worst, ...others]: readonly CallChange[]): Warning[] {
   if (!worst) return [];
   const subject = `${worst.from} -> ${worst.to}`;
   const times = `from ${milliseconds(worst.before)} to ${milliseconds(worst.after)}`;

@@ -45,5 +45,12 @@ export const WARNING_FACTS = {
     .describe('At the end of a long list: how many warnings this one stands for.'),
 };
 
+/** A snapshot's warnings lack this field, because its author wrote them. */
+export const ADVISED_FLAGS = z
+  .array(z.string())
+  .meta({ maxItems: 2 })
+  .optional()
+  .describe('A flag of `restow plan` that `message` advises, and its value.');
+
 /** A warning from reading the input. Plain text is a cause of its own. */
 export type Notice = string | { readonly cause: string; readonly message: string };

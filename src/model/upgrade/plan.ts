@@ -11,13 +11,19 @@ import { factsIn } from './facts.ts';
 import { upgradeWarning } from './warnings.ts';
 
 export function upgradePlan(plan: SavedPlan): Plan {
-  return withUnpriced(withBill(withCurrentRules(plan)));
+  return withWarnedFacts(withBill(withCurrentRules(plan)));
 }
 
-/** Versions up to 0.17 named the nodes without a price only in warnings. */
-function withUnpriced(plan: Plan): Plan {
-  const unpriced = plan.warnings.flatMap(({ code, subject }) => (code === 'no-price' ? subject : []));
-  return plan.unpriced || unpriced.length === 0 ? plan : { ...plan, unpriced };
+/** Versions up to 0.17 stated these facts only in warnings. */
+function withWarnedFacts(plan: Plan): Plan {
+  const { warnings } = plan;
+  const unpriced = warnings.flatMap(({ code, subject }) => (code === 'no-price' ? subject : []));
+  return {
+    ...plan,
+    ...(!plan.unpriced && unpriced.length > 0 && { unpriced }),
+    ...(warnings.some(({ code }) => code === 'minimum-saving') && { belowMinimumSaving: true }),
+    ...(warnings.some(({ code }) => code === 'slower-calls') && { slowsCalls: true }),
+  };
 }
 
 /** Reads a plan that a server has stored. */

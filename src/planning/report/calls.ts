@@ -1,5 +1,4 @@
 /** What a plan does to the application's calls, in words. */
-import { isFinding } from '../../model/findings/lookup.ts';
 import { inMilliseconds, milliseconds, type NumberChange } from '../../model/plan/network.ts';
 import type { Plan } from '../../model/plan.ts';
 
@@ -49,9 +48,9 @@ export function callsText(plan: Plan): string {
 }
 
 /** The slower calls, unless a warning names them. */
-export function slowerText({ network, warnings }: Plan): string {
+export function slowerText({ network, slowsCalls }: Plan): string {
   const [worst, ...others] = network?.slower ?? [];
-  if (!worst || warnings.some(isFinding('slower-calls'))) return '';
+  if (!worst || slowsCalls) return '';
   const rest = others.length > 0 ? `, and ${others.length} more` : '';
   return `${worst.from} -> ${worst.to} from ${milliseconds(worst.before)} to ${milliseconds(worst.after)}${rest}`;
 }

@@ -141,7 +141,7 @@ function noSavingText(figures: Figures): string {
 function whyNothing({ plan, warnings, cluster, nodes, reader, risks }: Figures): string {
   const reasons = nodes.flatMap(({ reasonCode }) => (reasonCode ? { kind: reasonCode } : []));
   if (reasons.length === 0) return 'the snapshot has no billed nodes';
-  if (warnings.some(isFinding('minimum-saving'))) return 'the best plan saves less than the minimum saving';
+  if (plan.belowMinimumSaving) return 'the best plan saves less than the minimum saving';
   const { maxMoves } = plan.options;
   const open = unsettled(plan, risks, reader);
   // The pods of such a node would fit elsewhere, so what keeps the other nodes is not the reason.

@@ -10,7 +10,7 @@ import { BalancePhase, type BalanceState } from '../balance/balance.ts';
 import { withTypesOf } from '../core/chosen-types.ts';
 import type { Outcome, Strategy } from '../core/strategy.ts';
 import { completed } from '../make-room/complete.ts';
-import { worthwhile } from '../objective/minimum-saving.ts';
+import { withheldWarning, worthwhile } from '../objective/minimum-saving.ts';
 import { isWithinGap } from '../objective/within-gap.ts';
 import { provesOwnCost, SHORT_STEP } from '../run/run-strategy.ts';
 import { withBrokenRulesExcepted } from '../spread/rules.ts';
@@ -23,6 +23,7 @@ export interface Finished {
   readonly problem: Problem;
   readonly outcome: Outcome;
   readonly warnings: readonly Warning[];
+  readonly belowMinimumSaving: boolean;
   /** The options that the plan echoes, if they have fewer pools or more exceptions than the request. */
   readonly narrowed?: ResolvedOptions;
 }
@@ -51,7 +52,7 @@ export class Finish {
       given.stoppedBy === 'strategy-end' &&
       !strategy?.ownCost &&
       isWithinGap(whole, run.schedule, run.bounds);
-    const { outcome, warnings } = worthwhile(
+    const { outcome, withheld } = worthwhile(
       problem,
       resolved,
       withinTrafficRules(
@@ -66,7 +67,12 @@ export class Finish {
       outcome: isOpen
         ? { ...outcome, proved: false, stoppedBy: run.proved ? 'strategy-end' : run.stoppedBy }
         : outcome,
-      warnings: [...warnings, ...shortfallWarnings(problem, resolved, run), ...programNotes(run)],
+      belowMinimumSaving: withheld !== undefined,
+      warnings: [
+        ...(withheld ? [withheldWarning(withheld)] : []),
+        ...shortfallWarnings(problem, resolved, run),
+        ...programNotes(run),
+      ],
     };
     // The work of a stopped job is the limit that reproduces its plan.
     this.#workLimit = given.stoppedBy === 'stopped' ? given.work : resolved.workLimit;

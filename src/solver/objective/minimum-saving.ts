@@ -15,6 +15,13 @@ import { billOfEnd } from './end-state.ts';
 import { scoreOf } from './objective.ts';
 import { billedEnd, dependsOnNodes } from './traffic-nodes.ts';
 
+/** A plan that saves too little. */
+interface Withheld {
+  /** In 10⁻¹² of the currency per hour. */
+  readonly saved: bigint;
+  readonly moves: number;
+}
+
 /**
  * Whether a saving justifies the moves.
  * @param amount in 10⁻¹² of the currency per hour
@@ -46,13 +53,13 @@ export function worthwhile<Found extends Outcome>(
   problem: Problem,
   options: ResolvedOptions,
   found: Found,
-): { outcome: Found; warnings: Warning[] } {
-  if (options.minimumSaving === undefined) return { outcome: found, warnings: [] };
+): { outcome: Found; withheld?: Withheld } {
+  if (options.minimumSaving === undefined) return { outcome: found };
   const bill = billOfEnd(problem, billedEnd(problem, found.schedule));
   const before = totalOf(bill.before);
   const saved = before - totalOf(bill.after);
   const after = evaluate(problem, found.schedule);
-  if (isWorthwhile(options.minimumSaving, saved, after.moves)) return { outcome: found, warnings: [] };
+  if (isWorthwhile(options.minimumSaving, saved, after.moves)) return { outcome: found };
   const isPriceBound =
     (problem.objective === 'lexicographic' || (problem.alpha === 0 && !hasPlacementCosts(problem))) &&
     !problem.reserve?.idle.length &&
@@ -62,7 +69,6 @@ export function worthwhile<Found extends Outcome>(
   const nonePays = isPriceBound && !isWorthwhile(options.minimumSaving, maxSaving(), 1);
   const values = levelsOf(problem, scoreOf(problem, EMPTY_SCHEDULE));
   const proved = nonePays || isProved(values, found.bounds);
-  const message = `The best plan found saves ${formatMoney(saved)} per hour with ${counted(after.moves, 'moves')}, which is below the minimum saving, so no replica moves`;
   return {
     outcome: {
       ...found,
@@ -72,6 +78,11 @@ export function worthwhile<Found extends Outcome>(
       proved,
       stoppedBy: proved ? 'proof' : found.stoppedBy === 'proof' ? 'strategy-end' : found.stoppedBy,
     },
-    warnings: [{ code: 'minimum-saving', subject: 'minimumSaving', message }],
+    withheld: { saved, moves: after.moves },
   };
+}
+
+export function withheldWarning({ saved, moves }: Withheld): Warning {
+  const message = `The best plan found saves ${formatMoney(saved)} per hour with ${counted(moves, 'moves')}, which is below the minimum saving, so no replica moves`;
+  return { code: 'minimum-saving', subject: 'minimumSaving', message };
 }

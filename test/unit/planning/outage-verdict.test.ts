@@ -112,7 +112,10 @@ describe('the workloads that stay short whatever the room', () => {
 test('where placeholders hold the room, the warning names the option that frees it', async () => {
   const snapshot = cluster(2, 2);
   const held = withWorkload(snapshot, { ...snapshot.workloads[0], name: 'placeholder', priority: -10 });
-  expect(warningOf(await plan(held, zoneLoss), 'short-outage')?.message).toMatch(/--ignore-priority-below 0/);
+  expect(warningOf(await plan(held, zoneLoss), 'short-outage')).toMatchObject({
+    message: expect.stringContaining('--ignore-priority-below 0'),
+    flags: ['--ignore-priority-below', '0'],
+  });
   const repaired = await plan(held, { ...zoneLoss, repair: true, openable: offers(3) });
   expect(warningOf(repaired, 'short-outage')?.message).toMatch(/rents room.*--ignore-priority-below 0/);
   expect(

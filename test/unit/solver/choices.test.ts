@@ -94,10 +94,10 @@ describe.each(STRATEGIES)('%s', (strategy) => {
 
   test('a plan below the minimum saving is dropped', async () => {
     const twin = await planned({ strategy, minimumSaving: { plan: 9, perMove: 9 } });
-    expect(twin.cost.saved).toBe('9');
+    expect([twin.cost.saved, twin.belowMinimumSaving]).toEqual(['9', undefined]);
     for (const minimumSaving of [{ plan: '9.01' }, { plan: '91%' }, { perMove: '9.5' }]) {
       const plan = await planned({ strategy, minimumSaving });
-      expect([plan.slots, plan.cost.after]).toEqual([[], '10']);
+      expect([plan.slots, plan.cost.after, plan.belowMinimumSaving]).toEqual([[], '10', true]);
       expect(plan.warnings.map(({ code }) => code)).toContain('minimum-saving');
       if (strategy === 'exact' || strategy === 'ilp') expect(plan.status).toBe('optimal');
     }

@@ -2,7 +2,7 @@ import type { ComponentChild, JSX } from 'preact';
 import type { Options } from '../../../src/model/options.ts';
 import type { PlaceLevel } from '../../../src/model/snapshot/reserve.ts';
 import { isReplicatedOnly } from '../../../src/model/snapshot/restarts.ts';
-import { isAboutLatency, isAboutSlowCalls } from '../../../src/model/suggested-price.ts';
+import { isAboutSlowCalls } from '../../../src/model/suggested-price.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import { sentence } from '../../../src/model/values/prose.ts';
 import { crossings, policyAim, roundTripText } from '../../../src/planning/report/calls.ts';
@@ -111,9 +111,10 @@ export function Summary({
         {latencyObstacles(report).map((text) => (
           <p key={text}>{sentence(text)}</p>
         ))}
-        {isLoading && plan.warnings.some((each) => isAboutLatency(each) || isAboutSlowCalls(each)) && (
-          <p class="muted busy">Looking for a plan with faster calls…</p>
-        )}
+        {isLoading &&
+          (plan.slowsCalls || !!plan.network?.missed.length || plan.warnings.some(isAboutSlowCalls)) && (
+            <p class="muted busy">Looking for a plan with faster calls…</p>
+          )}
         {assumptions.length > 0 && <p class="muted">{assumptions.join(' ')}</p>}
         {faults.length > 0 && <p class="muted">Already wrong: {faults.join('; ')}.</p>}
         {roomOffer && (

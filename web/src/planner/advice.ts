@@ -18,9 +18,6 @@ export interface Advice {
   readonly apply: (settings: Settings) => Settings;
 }
 
-/** A plan's own warnings name their flag in parentheses. */
-const FLAG_IN_TEXT = /\((--[a-z-]+)(?: ([\w.]+))?\)/;
-
 /** Whether the settings offer no new node, although the snapshot has some. */
 export function lacksOffers({ cluster }: Pick<Run, 'cluster'>, settings: Settings): boolean {
   const { openable, catalog, spot, arm } = settings;
@@ -40,11 +37,9 @@ export function adviceFor(risk: Risk, run: Run, report: Report): Advice | undefi
   return advice && !isSame(advice.apply(run.settings), run.settings) ? advice : undefined;
 }
 
-function aboutRoom(
-  { code, event, message }: Risk,
-  run: Run,
-  { plan, resilience }: Report,
-): Advice | undefined {
+function aboutRoom(risk: Risk, run: Run, report: Report): Advice | undefined {
+  const { code, event } = risk;
+  const { plan, resilience } = report;
   const { makeRoom, drain, reserve } = plan.options;
   if (hasTrait(code, 'fatal-outage')) {
     const levels = (resilience.outages ?? []).flatMap((one) => (madeFatal(one).length > 0 ? one.level : []));
@@ -55,7 +50,7 @@ function aboutRoom(
       apply: (settings) => withOutageRoom(run, settings, levels, rents),
     };
   }
-  if (code === 'short-outage' && !FLAG_IN_TEXT.test(message))
+  if (code === 'short-outage' && argumentsFor(risk, report).length === 0)
     return { label: 'Plan with rented room', apply: (settings) => withOutageRoom(run, settings, [], true) };
   if (code !== 'less-room' || makeRoom) return undefined;
   const part = (['nodeLoss', 'rollouts'] as const).find((each) => each === event);
@@ -75,13 +70,21 @@ function fromRemedy({ options }: Risk): Advice | undefined {
   return asked && { label: labelFor(asked), apply: (settings) => withAsked(settings, asked) };
 }
 
-function fromArguments(risk: Risk, { warnings, reader }: Report): Advice | undefined {
-  const all = warnings
-    .filter((warning) => nameOf(warning) === nameOf(risk))
-    .map((warning) => advisedArguments(reader, warning));
-  const [flag, value] =
-    all.find((words) => words.length > 0) ?? FLAG_IN_TEXT.exec(risk.message)?.slice(1) ?? [];
-  if (!flag) return undefined;
+/** What each of the warnings behind a risk advises. A cause with `own-message` has a risk for each of its warnings. */
+function argumentsFor(risk: Risk, { warnings }: Report): string[][] {
+  const name = nameOf(risk);
+  return warnings
+    .filter(
+      (each) => nameOf(each) === name && (!hasTrait(name, 'own-message') || each.message === risk.message),
+    )
+    .map(advisedArguments)
+    .filter((words) => words.length > 0);
+}
+
+function fromArguments(risk: Risk, report: Report): Advice | undefined {
+  const all = argumentsFor(risk, report);
+  if (all.length === 0) return undefined;
+  const [[flag, value]] = all;
   // One risk joins the warnings about several pools, each with its own nodes to keep.
   const text = flag === '--keep' ? all.flatMap(([, nodes]) => nodes || []).join() || undefined : value;
   const asked = validSettings({ [settingName(flag.slice(2))]: text ?? true });
