@@ -2,7 +2,7 @@ import type { CheckAnswer } from '../../src/model/check/answer.ts';
 import type { Plan, PlanClaim } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
-import type { Pause } from '../../src/solver/solve.ts';
+import type { Pause } from '../../src/solver/prepare.ts';
 
 /** An unvalidated request body. The planner validates it. */
 export interface RequestBody {

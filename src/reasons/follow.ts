@@ -4,9 +4,11 @@ import { money } from '../model/decimal.ts';
 import { totalOf } from '../model/plan/statement.ts';
 import type { Problem } from '../model/problem.ts';
 import type { PlanRequest } from '../model/read-request.ts';
+import { checked } from '../solver/checked.ts';
 import { type Engine, Interrupted } from '../solver/core/highs.ts';
+import { type Prepared, prepare } from '../solver/prepare.ts';
 import { isOver, nextStep, outcomeOf, type Run, SHORT_STEP, STEP } from '../solver/run/run-strategy.ts';
-import { checked, draft, type Prepared, prepare } from '../solver/solve.ts';
+import { draft } from '../solver/solve.ts';
 import { chargesOf } from './bill.ts';
 
 export interface Followed {

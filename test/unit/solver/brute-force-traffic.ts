@@ -14,7 +14,7 @@ import type { Engine } from '../../../src/solver/core/highs.ts';
 import { EMPTY_SCHEDULE } from '../../../src/solver/core/schedule.ts';
 import { evaluate } from '../../../src/solver/costs/levels.ts';
 import { levelClaims } from '../../../src/solver/objective/level-claims.ts';
-import { prepare } from '../../../src/solver/solve.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 import type { Request } from '../../generate/all-features.ts';
 import { withCommitments, withTrafficPrices } from '../../generate/bill.ts';
 import { locatedRequest } from '../../generate/located.ts';

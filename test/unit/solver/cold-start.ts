@@ -1,10 +1,12 @@
 import type { ReadyOptions } from '../../../src/model/options/ready.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { checked, type Solution } from '../../../src/solver/checked.ts';
 import type { Engine } from '../../../src/solver/core/highs.ts';
 import { ilp } from '../../../src/solver/ilp/index.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
-import { checked, draft, prepare, type Solution, solve } from '../../../src/solver/solve.ts';
+import { draft, solve } from '../../../src/solver/solve.ts';
 
 /** As `solve`, but `ilp` gets no plan or bound from `auto`, which would hide a fault of the integer program. */
 export async function solveCold(

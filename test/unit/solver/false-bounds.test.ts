@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
+import { checked } from '../../../src/solver/checked.ts';
 import { createEngine, type Engine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { evaluate, isProved, isRefuted, levelsOf } from '../../../src/solver/costs/levels.ts';
 import { heuristic } from '../../../src/solver/heuristic/heuristic.ts';
 import { FALSE_BOUND } from '../../../src/solver/objective/false-bounds.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
-import { checked, draft, isRepeatable, prepare, solve } from '../../../src/solver/solve.ts';
+import { draft, isRepeatable, solve } from '../../../src/solver/solve.ts';
 import { multiCloud } from '../../generate/multi-cloud.ts';
 import { drawShape } from '../../generate/shapes.ts';
 import { faultsOf } from './cold-start.ts';

@@ -4,9 +4,11 @@ import { DEFAULT_WORK_LIMIT, type Options } from '../../../src/model/options.ts'
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { PHASES } from '../../../src/solver/auto/phases.ts';
 import { pipelineOf } from '../../../src/solver/auto/pipeline.ts';
+import { checked } from '../../../src/solver/checked.ts';
 import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
-import { checked, draft, prepare, solve } from '../../../src/solver/solve.ts';
+import { draft, solve } from '../../../src/solver/solve.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';
 import { drawFleet, fleetSnapshot } from '../../generate/fleet.ts';
 

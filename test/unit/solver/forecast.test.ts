@@ -8,8 +8,8 @@ import { replicasOf } from '../../../src/solver/auto/packing/replicas.ts';
 import { Rng } from '../../../src/solver/core/rng.ts';
 import { EMPTY_SCHEDULE } from '../../../src/solver/core/schedule.ts';
 import { Meter } from '../../../src/solver/core/task.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 import { selectionModel } from '../../../src/solver/selection/master.ts';
-import { prepare } from '../../../src/solver/solve.ts';
 
 /** Anneals 200 pods, which need ten of the twenty nodes, on some of these. */
 async function annealOn(kept: number, allowance = Number.POSITIVE_INFINITY) {

@@ -15,7 +15,7 @@ import {
   type MipResult,
 } from '../../../src/solver/core/highs.ts';
 import { unsolved } from '../../../src/solver/core/mip-result.ts';
-import { prepare } from '../../../src/solver/solve.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 import { solveStep } from '../../../src/solver/solve-step.ts';
 import { locatedRequest } from '../../generate/located.ts';
 import { multiCloud } from '../../generate/multi-cloud.ts';

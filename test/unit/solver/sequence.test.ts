@@ -6,7 +6,7 @@ import type { Strategy } from '../../../src/solver/core/strategy.ts';
 import { trivialBounds } from '../../../src/solver/costs/levels.ts';
 import { heuristic } from '../../../src/solver/heuristic/heuristic.ts';
 import { inSequence, type Searches, type Turn, turn } from '../../../src/solver/objective/sequence.ts';
-import { prepare } from '../../../src/solver/solve.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 
 const engine = createEngine(loadHighsNode);
 const snapshot = {

@@ -10,9 +10,9 @@ import { SMALL } from '../../../src/solver/auto/tuning.ts';
 import { rankedTypes } from '../../../src/solver/core/chosen-types.ts';
 import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
 import { toSchedule } from '../../../src/solver/core/schedule.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 import { decodeRun, encodeRun } from '../../../src/solver/run/run-state.ts';
 import { nextStep, type Run, runStrategy } from '../../../src/solver/run/run-strategy.ts';
-import { prepare } from '../../../src/solver/solve.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../generate/fleet.ts';
 
 const engine = createEngine(loadHighsNode);

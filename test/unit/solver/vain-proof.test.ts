@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SHARES } from '../../../src/solver/auto/shares.ts';
-import { prepare } from '../../../src/solver/solve.ts';
+import { prepare } from '../../../src/solver/prepare.ts';
 
 test.each([
   [3, 0.3],
