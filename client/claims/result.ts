@@ -10,6 +10,9 @@ import { listAll } from '../cluster/resources.ts';
 import { occupies } from '../execute/nodes/retention.ts';
 import type { Result } from './service.ts';
 
+export const ROLLED_BACK = 'the run was rolled back';
+export const ABORTED = 'the run was aborted';
+
 export interface Outcome {
   readonly result: Result;
   readonly reason?: string | undefined;
@@ -33,7 +36,7 @@ export async function planOutcome(
 }
 
 /** Names those of the nodes that are neither gone, nor empty and cordoned. */
-export async function whyUndrained(
+async function whyUndrained(
   kube: Kube,
   names: readonly string[],
   ignorePriorityBelow: number | undefined,

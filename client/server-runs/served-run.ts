@@ -1,5 +1,6 @@
 /** A run of a server's plan under the command: it keeps the claim, obeys a rejection, and reports its end. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { recordFinished } from '../agent/run-result.ts';
 import {
   CLAIM_S,
   type ClaimedRun,
@@ -8,7 +9,7 @@ import {
   progressText,
   REVOKED,
 } from '../claims/claim-keeper.ts';
-import { outcomeOf, planOutcome } from '../claims/result.ts';
+import { outcomeOf, planOutcome, ROLLED_BACK } from '../claims/result.ts';
 import { type ClaimEnd, ClaimLost, Outage, type Service } from '../claims/service.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { RunContext } from '../execute/context/context.ts';
@@ -124,7 +125,7 @@ export class ServedRun {
         return await endRun(context, async (shortfall) => {
           const { result, reason } = await planOutcome(
             context.kube,
-            outcomeOf(journal.progress.isBack && 'the run was rolled back', shortfall),
+            outcomeOf(journal.progress.isBack && ROLLED_BACK, shortfall),
             this.#claimed.toDrain,
             journal.runSpec.options.ignorePriorityBelow,
           );
@@ -205,9 +206,10 @@ export async function continueRun(
   const journal = await Journal.read(kube);
   const { run = '', servicePlan } = journal?.progress ?? {};
   if (!journal || !servicePlan)
-    return execute(values, terminal, takeOver, (each, context) =>
-      work(each, context).then(() => endRun(context)),
-    );
+    return execute(values, terminal, takeOver, async (each, context) => {
+      await work(each, context);
+      await endRun(context, (shortfall, isFromLoad) => recordFinished(context, { shortfall, isFromLoad }));
+    });
   const { service } = serviceFor(values, servicePlan.deployment, terminal) ?? {};
   if (!service)
     throw new Failure(

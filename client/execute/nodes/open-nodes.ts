@@ -5,7 +5,6 @@ import { hasFault } from '../../../src/kubernetes/nodes/broken-nodes.ts';
 import { ZONE } from '../../../src/model/scheduling/pod-selection.ts';
 import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
-import type { Kube } from '../../cluster/kube.ts';
 import { listAll } from '../../cluster/resources.ts';
 import { Failure } from '../../terminal/failure.ts';
 import type { RunContext } from '../context/context.ts';
@@ -162,7 +161,7 @@ async function requestNodes(context: RunContext, nodes: readonly PlannedNode[]):
   const { kube, journal } = context;
   const { open } = journal.runSpec.runPolicy ?? {};
   if (typeof open !== 'object') {
-    const claims = await Promise.all(nodes.map(({ name }) => findClaim(kube, journal.progress.run, name)));
+    const claims = await Promise.all(nodes.map(({ name }) => findClaim(context, name)));
     const missing = nodes.filter((_, i) => claims[i] === undefined);
     try {
       for (const claim of nodeClaimsFor(journal.progress.run, missing, await nodePools(kube)))
@@ -188,8 +187,13 @@ async function requestNodes(context: RunContext, nodes: readonly PlannedNode[]):
   }
 }
 
-export function findClaim(kube: Kube, run: string, planned: string): Promise<NodeClaim | undefined> {
-  return kube.get<NodeClaim>(`${NODE_CLAIMS}/${claimName(run, planned)}`).catch(throwUnless(404));
+function findClaim(
+  { kube, journal }: Pick<RunContext, 'kube' | 'journal'>,
+  planned: string,
+): Promise<NodeClaim | undefined> {
+  return kube
+    .get<NodeClaim>(`${NODE_CLAIMS}/${claimName(journal.progress.run, planned)}`)
+    .catch(throwUnless(404));
 }
 
 /**
@@ -206,7 +210,7 @@ export async function findOpened(
   const recorded = opened[planned.name];
   if (recorded) return { node: await getNode(kube, recorded), isGuess: guessed.includes(recorded) };
   if (journal.runSpec.runPolicy?.open === 'karpenter') {
-    const name = (await findClaim(kube, journal.progress.run, planned.name))?.status?.nodeName;
+    const name = (await findClaim(context, planned.name))?.status?.nodeName;
     return { node: name === undefined ? undefined : await getNode(kube, name), isGuess: false };
   }
   const unclaimed = (await listAll(kube, 'Node')).filter(
