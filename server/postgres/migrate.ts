@@ -5,18 +5,34 @@ import { migrationNames, pendingMigrations } from '../database.ts';
 import { resourcePath } from '../resources.ts';
 import { maintenance } from './connection.ts';
 import { connectPostgres, type Postgres } from './d1.ts';
+import { NEW_IDENTITY, readIdentity } from './identity.ts';
 
 /** Connects and applies pending migrations. Replicas that start together take turns. */
 export async function openPostgres(url: string): Promise<Postgres & { retention: string }> {
   const postgres = connectPostgres(url);
   try {
-    await maintenance(url, migratePostgres);
+    await maintenance(url, preparePostgres);
     const { rows } = await postgres.pool.query('SELECT retention FROM restow_defaults');
     return { ...postgres, retention: rows[0].retention };
   } catch (error) {
     await postgres.close();
     throw error;
   }
+}
+
+/**
+ * Refuses a copy that "restow restore" has not put into service, and migrates any other database.
+ * @param client in a transaction that holds the write lock
+ */
+export async function preparePostgres(client: pg.PoolClient): Promise<void> {
+  const identity = await readIdentity(client);
+  if (identity === 'copy' || identity === 'incomplete')
+    throw new Error(
+      'it was filled from a dump or another database, whose keys and approvals may have been withdrawn since. ' +
+        'Run "restow restore --database URL" on it. If you have moved the live database, add --keep-keys',
+    );
+  await migratePostgres(client);
+  if (identity === 'none') for (const statement of NEW_IDENTITY) await client.query(statement);
 }
 
 /** @param client in a transaction that holds the write lock */

@@ -40,7 +40,9 @@ test.each(releasesFrom('0.3'))(
     const client = new pg.Client(database);
     await client.connect();
     // Lines that begin with a backslash are commands for psql.
-    await client.query(dump.replace(/^\\.*/gm, '')).finally(() => client.end());
+    await client.query(dump.replace(/^\\.*/gm, ''));
+    // The dump stands for a database that is upgraded in place. A restore would let its approvals lapse.
+    await client.query('DROP TABLE IF EXISTS public.restow_identity').finally(() => client.end());
     await expectReleasedAnswers(folder, { data: '', database });
   },
 );

@@ -1,0 +1,33 @@
+/**
+ * Tells a database from one that was filled from its dump. The table `restow_identity` stores the OIDs of two tables.
+ * A dump copies that text, but its tables get new OIDs. Physical replicas, VACUUM FULL and pg_upgrade keep them.
+ */
+
+import type pg from 'pg';
+
+/** Text, because a dump would translate a `regclass`. No migration may rebuild these tables. */
+const OIDS = `concat_ws(' ', 'restow_migrations'::regclass::oid, 'restow_identity'::regclass::oid)`;
+
+/**
+ * Fresh clusters hand out the same OIDs. But a dump creates its tables in the order of their names, and these
+ * statements create `restow_identity` after `restow_migrations`, so no copy has the stored pair.
+ */
+export const NEW_IDENTITY: readonly string[] = [
+  'DROP TABLE IF EXISTS restow_identity',
+  // No key, so that a dump which is loaded into existing tables adds a second row.
+  'CREATE TABLE restow_identity (oids text NOT NULL)',
+  `INSERT INTO restow_identity VALUES (${OIDS})`,
+  // An administrator may run the restore, and the server may have another role.
+  'GRANT SELECT ON restow_identity TO PUBLIC',
+];
+
+/** `none` for a new database, or one of an earlier release. `incomplete` for a copy that lacks its rows as yet. */
+export type Identity = 'none' | 'original' | 'copy' | 'incomplete';
+
+export async function readIdentity(client: pg.PoolClient): Promise<Identity> {
+  const tables = await client.query("SELECT 1 WHERE to_regclass('restow_identity') IS NOT NULL");
+  if (tables.rows.length === 0) return 'none';
+  const { rows } = await client.query<{ own: boolean }>(`SELECT oids = ${OIDS} AS own FROM restow_identity`);
+  if (rows.length === 0) return 'incomplete';
+  return rows.length === 1 && rows[0].own ? 'original' : 'copy';
+}
