@@ -15,6 +15,8 @@ export const WIDE_LEVELS: readonly SpreadLevel[] = ['region', 'cloud'];
 export interface Order {
   /** The nodes to empty. */
   readonly drained: ReadonlySet<string>;
+  /** Further nodes of the order, which no plan can empty. They take no replica, and none has to leave them. */
+  readonly blocked?: ReadonlySet<string>;
   /** The workloads of which a run has already moved replicas. */
   readonly moved?: ReadonlySet<string>;
 }
@@ -26,12 +28,12 @@ export interface Order {
 export function unavoidableExceptions(
   cluster: Snapshot,
   options: Pick<Options, 'keepSpread' | 'spreadLevel' | 'spreadExceptions' | 'exclude' | 'repair'>,
-  { drained, moved }: Order,
+  { drained, blocked, moved }: Order,
 ): SpreadException[] {
   const { nodes } = cluster;
   const facts = nodes.map(judged);
   const indexOf = new Map(nodes.map(({ name }, n) => [name, n]));
-  const closed = drained.union(new Set(options.exclude?.nodes));
+  const closed = new Set([...drained, ...(blocked ?? []), ...(options.exclude?.nodes ?? [])]);
   const open = [...nodes.keys()].filter(
     (n) => !closed.has(nodes[n].name) && !nodes[n].unschedulable && nodes[n].ready !== false,
   );

@@ -13,6 +13,7 @@ import type { Problem, Schedule, YieldingSpread } from '../../model/problem.ts';
 import { unavoidableExceptions, WIDE_LEVELS } from '../../model/request/sole-places.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { rowsOf, type ScheduleRow } from '../core/schedule.ts';
+import { pinnedNodes } from '../costs/levels.ts';
 import { missedLimits } from '../costs/missed-limits.ts';
 
 type SpreadRule = AtMost & Required<Pick<AtMost, 'level'>>;
@@ -38,7 +39,10 @@ export function yieldingSpread(
     snapshot,
     openable?.map((pool) => ({ ...pool, count: Math.min(pool.count, 2) })),
   );
-  const unavoidable = unavoidableExceptions(cluster, options, { drained: new Set(drain?.nodes) });
+  const pinned = pinnedNodes(problem);
+  const blocked = new Set(problem.nodeNames.filter((_, node) => problem.drained[node] && pinned[node]));
+  const drained = new Set(drain?.nodes).difference(blocked);
+  const unavoidable = unavoidableExceptions(cluster, options, { drained, blocked });
   const wideOf = (workloads: ReadonlySet<number>): number[] =>
     all.filter((index) => {
       const { level, subjects } = spreadRule(problem, index);
@@ -53,8 +57,17 @@ export function yieldingSpread(
     ...(repairsLimits(options) ? [] : wideOf(late)),
   ]);
   const open = (rules: number[]): number[] => (target ? [] : rules.filter((index) => !granted.has(index)));
-  const forDrain = open(drain ? all : []);
-  const forRepair = open(wideOf(late.union(faultyWorkloads(problem))));
+  const repaired = late.union(faultyWorkloads(problem));
+  const leaving = new Set(
+    problem.groupWorkload.filter((_, group) => problem.drained[problem.groupNode[group]]),
+  );
+  // A probe gains by every demand that it meets, so it would also give up a zone for a repair.
+  const servesDrain = (index: number): boolean => {
+    const { level, subjects } = spreadRule(problem, index);
+    return WIDE_LEVELS.includes(level) || leaving.has(subjects[0]) || !repaired.has(subjects[0]);
+  };
+  const forDrain = open(drain ? all.filter(servesDrain) : []);
+  const forRepair = open(wideOf(repaired));
   return granted.size + forDrain.length + forRepair.length > 0
     ? { granted: [...granted], forDrain, forRepair }
     : undefined;

@@ -34,6 +34,7 @@ export interface Note {
   readonly bound: number;
   /** The rules that its plan breaks, beyond the granted ones. */
   readonly broken: readonly number[];
+  /** Whether its plan empties every node to drain that has no pinned replica. */
   readonly isDrained: boolean;
   readonly isDone: boolean;
   readonly work: number;
@@ -67,7 +68,9 @@ export class SpreadSearches {
       this.isOpen = this.#best.broken.length > 0 && !this.#isProved;
     }
     const { broken, penalty } = this.#best;
-    const mayKeepAll = !first.isDone && (broken.length === 0 || first.bound <= penalty);
+    // If the probes have used up their work on single rules, a search that keeps them all is not worth as much again.
+    const isWorthTrying = first.bound <= penalty && this.#work < ALL_PROBES;
+    const mayKeepAll = !first.isDone && (broken.length === 0 || isWorthTrying);
     if (broken.length > 0) {
       const lifted = rulesLiftedBy(this.#problem, exceptionsFor(this.#problem, broken));
       yield { kind: 'yielding', lifted, isLast: !(mayKeepAll && this.isOpen) };

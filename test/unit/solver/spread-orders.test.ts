@@ -147,6 +147,61 @@ describe('a drain for which the second place lacks room', () => {
   });
 });
 
+describe('a blocked drain', () => {
+  const nodes = ['a1', 'a2', 'b1', 'b2', 'c1'].map((name) => node(name, `eu-west-1${name[0]}`));
+  const pinned = (name: string, host: string) => on(name, 1, host, { movable: false });
+  const zonesOf = ({ placement }: Plan, name: string) =>
+    Object.keys(placement.find(({ workload }) => workload === `default/${name}`)?.nodes ?? {})
+      .map(([zone]) => zone)
+      .join('');
+
+  test('gives up no zone to save traffic', async () => {
+    const found = await plan(
+      {
+        nodes: nodes.slice(0, 3),
+        workloads: [pinned('db', 'b1'), on('web', 1, 'a1 b1'), pinned('api', 'a2')],
+        calls: [{ from: 'web', to: 'api', stress: '20M' }],
+      },
+      { drain: { nodes: ['b1'] } },
+    );
+    expect([found.unmet?.length, zonesOf(found, 'web'), gaveWay(found)]).toEqual([1, 'ab', []]);
+  });
+
+  test('gives up the zone only of a workload on a node that can be emptied', async () => {
+    const found = await plan(
+      {
+        nodes: nodes.slice(0, 4),
+        workloads: [pinned('db', 'b1'), on('web', 1, 'a1 b1'), on('mail', 1, 'a1 b2'), pinned('api', 'a2')],
+        calls: [{ from: 'web', to: 'api', stress: '20M' }],
+      },
+      { drain: { nodes: ['b1', 'b2'] } },
+    );
+    expect([found.unmet?.length, zonesOf(found, 'web'), zonesOf(found, 'mail')]).toEqual([1, 'ab', 'aa']);
+  });
+
+  test.each([
+    ['a pin', 'a1 b1', [pinned('old', 'c1')]],
+    ['a pin beside web', 'a1 c1', [pinned('old', 'c1')]],
+    ['a lack of room', 'a1 b1', [on('old', 3.5, 'c1'), pinned('mail', 'a1 b1 b2')]],
+  ])('lets a repair give up no zone for a latency limit, with %s', async (_, hosts, blocking) => {
+    const pairs = ['ab', 'ac', 'bc'].map(([from, to]) => ({
+      from: `eu-west-1${from}`,
+      to: `eu-west-1${to}`,
+      microseconds: 800,
+    }));
+    const found = await plan(
+      {
+        nodes,
+        workloads: [on('web', 1, hosts), pinned('db', 'a2'), ...blocking],
+        calls: [{ from: 'web', to: 'db', maxLatencyMicroseconds: 500 }],
+        latency: { pairs },
+      },
+      { drain: { nodes: ['c1'] }, repair: true },
+    );
+    expect([new Set(zonesOf(found, 'web')).size, gaveWay(found)]).toEqual([2, []]);
+  });
+});
+
 test('a workload gives way whose caller must stay near its callee', async () => {
   const places = ['eu-central-1a', 'eu-west-1a', 'europe-west4-a'];
   const pairs = [
