@@ -58,19 +58,27 @@ export function yieldingSpread(
   ]);
   const open = (rules: number[]): number[] => (target ? [] : rules.filter((index) => !granted.has(index)));
   const repaired = late.union(faultyWorkloads(problem));
-  const leaving = new Set(
-    problem.groupWorkload.filter((_, group) => problem.drained[problem.groupNode[group]]),
-  );
-  // A probe gains by every demand that it meets, so it would also give up a zone for a repair.
-  const servesDrain = (index: number): boolean => {
-    const { level, subjects } = spreadRule(problem, index);
-    return WIDE_LEVELS.includes(level) || leaving.has(subjects[0]) || !repaired.has(subjects[0]);
-  };
-  const forDrain = open(drain ? all.filter(servesDrain) : []);
+  const forDrain = drainStages(problem, open(drain ? all : []), repaired);
   const forRepair = open(wideOf(repaired));
   return granted.size + forDrain.length + forRepair.length > 0
     ? { granted: [...granted], forDrain, forRepair }
     : undefined;
+}
+
+/**
+ * A probe gains by every demand that it meets, so it would also give up a zone for a repair. The nodes and zones of
+ * repaired workloads therefore come last, and of these first those with a replica to drain.
+ */
+function drainStages(problem: Problem, rules: number[], repaired: ReadonlySet<number>): number[][] {
+  const { drained, groupNode, groupWorkload } = problem;
+  const leaving = new Set(groupWorkload.filter((_, group) => drained[groupNode[group]]));
+  const stages = [repaired, repaired.difference(leaving), new Set<number>()].map((kept) =>
+    rules.filter((index) => {
+      const { level, subjects } = spreadRule(problem, index);
+      return WIDE_LEVELS.includes(level) || !kept.has(subjects[0]);
+    }),
+  );
+  return stages.filter((stage, at) => stage.length > (stages[at - 1]?.length ?? 0));
 }
 
 /** The workloads with a misplaced replica, or with one on an overcommitted node. */

@@ -23,6 +23,8 @@ export type Turn =
       readonly lifted: readonly number[];
       /** It fails if its penalty stays above this. */
       readonly most: number;
+      /** It also fails if it leaves more nodes undrained. */
+      readonly mostUndrained?: number;
       /** Whether it goes on below `most`. */
       readonly seeksLeast?: true;
     };
@@ -34,10 +36,16 @@ export interface Note {
   readonly bound: number;
   /** The rules that its plan breaks, beyond the granted ones. */
   readonly broken: readonly number[];
-  /** Whether its plan empties every node to drain that has no pinned replica. */
-  readonly isDrained: boolean;
+  /** The number of nodes to drain that its plan leaves in use, although they have no pinned replica. */
+  readonly undrained: number;
   readonly isDone: boolean;
   readonly work: number;
+}
+
+export type Probe = Extract<Turn, { kind: 'probe' }>;
+
+export function succeeds({ most, mostUndrained = Infinity }: Probe, { penalty, undrained }: Note): boolean {
+  return penalty <= most && undrained <= mostUndrained;
 }
 
 export type Searches<Result = void> = Generator<Turn, Result, Note>;
@@ -61,10 +69,9 @@ export class SpreadSearches {
   *all(least: number): Searches {
     const note = yield { kind: 'first' };
     const first = { ...note, bound: Math.max(note.bound, leastPenalty(this.#problem, [])) };
-    const rules = first.isDrained ? this.#rules.forRepair : this.#rules.forDrain;
-    if (first.penalty > least && rules.length > 0) {
+    if (first.penalty > least) {
       this.isOpen = true;
-      yield* this.#fewestBroken(first, rules);
+      yield* this.#fewestBroken(first, yield* this.#mostMet(first));
       this.isOpen = this.#best.broken.length > 0 && !this.#isProved;
     }
     const { broken, penalty } = this.#best;
@@ -78,12 +85,29 @@ export class SpreadSearches {
     if (mayKeepAll && (broken.length === 0 || this.isOpen)) yield { kind: 'strict' };
   }
 
+  /**
+   * Finds the plan that meets most demands. A drain's rules give way only if that empties a further node.
+   * @returns the rules that this plan was free to break
+   */
+  *#mostMet(first: Note): Searches<readonly number[]> {
+    const { forDrain, forRepair } = this.#rules;
+    let reached = first;
+    let allowed: readonly number[] = [];
+    function* tryLifting(lifted: readonly number[], goal?: Pick<Probe, 'mostUndrained'>): Searches {
+      const probe: Probe = { kind: 'probe', lifted, most: reached.penalty - 1, seeksLeast: true, ...goal };
+      const note = yield probe;
+      if (succeeds(probe, note)) [reached, allowed] = [note, lifted];
+    }
+    for (const stage of forDrain)
+      if (reached.undrained > 0) yield* tryLifting(stage, { mostUndrained: reached.undrained - 1 });
+    if (reached === first && forRepair.length > 0) yield* tryLifting(forRepair);
+    if (reached !== first) this.#best = reached;
+    return allowed;
+  }
+
   *#fewestBroken(first: Note, rules: readonly number[]): Searches {
-    const free = yield { kind: 'probe', lifted: rules, most: first.penalty - 1, seeksLeast: true };
-    if (free.penalty >= first.penalty) return;
-    this.#best = free;
-    if (free.broken.length === 0) return;
-    if (first.bound <= free.penalty && (yield* this.#tryWithout([]))) return;
+    if (this.#best.broken.length === 0) return;
+    if (first.bound <= this.#best.penalty && (yield* this.#tryWithout([]))) return;
     // Two nodes matter more than two zones, and so on. A low level gives way only if the higher ones are not enough.
     let allowed = rules;
     for (const level of SPREAD_LEVELS) {

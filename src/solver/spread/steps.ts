@@ -12,7 +12,7 @@ import { isPreferred, scoreOf } from '../objective/objective.ts';
 import { isFeasible } from '../state/feasibility.ts';
 import { redirected } from './redirect.ts';
 import { brokenRules, spreadRule, withoutRules } from './rules.ts';
-import { type Note, probeWork, SpreadSearches, type Turn } from './searches.ts';
+import { type Note, type Probe, probeWork, SpreadSearches, succeeds, type Turn } from './searches.ts';
 
 /** A probe that has gained may go on to this many times its work, because gains come at long intervals. */
 const PATIENCE = 4;
@@ -32,10 +32,8 @@ interface SpreadRun {
   /** The best plan of all probes. */
   readonly probed?: Schedule | undefined;
   /** The penalty of the probe that seeks the least, and its work at the look that first showed this penalty. */
-  readonly gain?: Pick<Note, 'penalty' | 'work'>;
+  readonly gain?: Pick<Note, 'penalty' | 'work'> | undefined;
 }
-
-type Probe = Extract<Turn, { kind: 'probe' }>;
 
 /** One step of a search on a problem in which no rule gives way. */
 type Step = (
@@ -160,20 +158,23 @@ function lookedAt(
   const bound = Math.min(penalty, penaltiesIn(problem, Math.min(run.bounds[0], Number.MAX_SAFE_INTEGER)));
   const { hosted } = progressAfter(problem, run.best);
   const pinned = pinnedNodes(problem);
-  const isDrained = problem.drained.every((isNamed, node) => !isNamed || pinned[node] || hosted[node] === 0);
-  const note = { penalty, bound, broken: [], isDrained, isDone: run.done, work: run.work };
+  const undrained = problem.drained.filter(
+    (isNamed, node) => isNamed && !pinned[node] && hosted[node] > 0,
+  ).length;
+  const note = { penalty, bound, broken: [], undrained, isDone: run.done, work: run.work };
   if (turn.kind !== 'probe') return { ...state, notes: [...state.notes, note], work: 0 };
-  const isFound = penalty <= turn.most;
+  const isFound = succeeds(turn, note);
   const isDecided = bound > turn.most || (turn.seeksLeast ? penalty === bound : isFound);
   const hasGained = turn.seeksLeast && isFound && penalty !== state.gain?.penalty;
   const paused = hasGained ? { ...state, probed: run.best, gain: { penalty, work: run.work } } : state;
   if (!isDecided && !run.done && run.work < mostWork(problem, turn, paused)) return { ...paused, work: 0 };
-  if (!isFound) return { ...state, probe: undefined, notes: [...state.notes, note], work: 0 };
+  const ended = { ...state, probe: undefined, gain: undefined };
+  if (!isFound) return { ...ended, notes: [...state.notes, note], work: 0 };
   const { schedule, work } = withFewerBroken(problem, rules, run.best, turn.lifted);
   const broken = brokenRules(problem, turn.lifted, schedule);
   const earlier = turn.seeksLeast ? undefined : state.probed;
   const probed = earlier && byLoss(problem, rules, schedule, earlier) >= 0 ? earlier : schedule;
-  return { ...state, probe: undefined, probed, notes: [...state.notes, { ...note, broken }], work };
+  return { ...ended, probed, notes: [...state.notes, { ...note, broken }], work };
 }
 
 function withFewerBroken(
@@ -217,7 +218,7 @@ function isBefore(problem: Problem, rules: YieldingSpread, a: Schedule, b: Sched
 }
 
 function lostIn(problem: Problem, { forDrain, forRepair }: YieldingSpread, schedule: Schedule): number[] {
-  return brokenRules(problem, forDrain.length > 0 ? forDrain : forRepair, schedule);
+  return brokenRules(problem, forDrain.at(-1) ?? forRepair, schedule);
 }
 
 /** The best plan of all searches, with the bounds of a search that allows it. */

@@ -155,6 +155,15 @@ describe('a blocked drain', () => {
       .map(([zone]) => zone)
       .join('');
 
+  const pairs = ['ab', 'ac', 'bc'].map(([from, to]) => ({
+    from: `eu-west-1${from}`,
+    to: `eu-west-1${to}`,
+    microseconds: 800,
+  }));
+  const calls = [{ from: 'web', to: 'db', maxLatencyMicroseconds: 500 }];
+  const repaired = (some: object[], workloads: object[]) =>
+    plan({ nodes: some, workloads, calls, latency: { pairs } }, { drain: { nodes: ['c1'] }, repair: true });
+
   test('gives up no zone to save traffic', async () => {
     const found = await plan(
       {
@@ -183,22 +192,19 @@ describe('a blocked drain', () => {
     ['a pin', 'a1 b1', [pinned('old', 'c1')]],
     ['a pin beside web', 'a1 c1', [pinned('old', 'c1')]],
     ['a lack of room', 'a1 b1', [on('old', 3.5, 'c1'), pinned('mail', 'a1 b1 b2')]],
+    ['a lack of room beside web', 'a1 c1', [on('old', 3.5, 'c1'), pinned('mail', 'a1 b1 b2')]],
   ])('lets a repair give up no zone for a latency limit, with %s', async (_, hosts, blocking) => {
-    const pairs = ['ab', 'ac', 'bc'].map(([from, to]) => ({
-      from: `eu-west-1${from}`,
-      to: `eu-west-1${to}`,
-      microseconds: 800,
-    }));
-    const found = await plan(
-      {
-        nodes,
-        workloads: [on('web', 1, hosts), pinned('db', 'a2'), ...blocking],
-        calls: [{ from: 'web', to: 'db', maxLatencyMicroseconds: 500 }],
-        latency: { pairs },
-      },
-      { drain: { nodes: ['c1'] }, repair: true },
-    );
+    const found = await repaired(nodes, [on('web', 0.5, hosts), pinned('db', 'a2'), ...blocking]);
     expect([new Set(zonesOf(found, 'web')).size, gaveWay(found)]).toEqual([2, []]);
+  });
+
+  test('is freed beside a repair, by the zone of the repaired workload', async () => {
+    const staying = [on('db', 2, 'a2'), on('cache', 2, 'a1'), on('mail', 1, 'b1')];
+    const found = await repaired(
+      nodes.filter(({ name }) => name !== 'b2'),
+      [on('web', 1, 'a1 b1'), on('old', 3, 'c1'), ...staying.map((each) => ({ ...each, movable: false }))],
+    );
+    expect([found.unmet, zonesOf(found, 'old'), gaveWay(found)]).toEqual([[], 'b', ['zone']]);
   });
 });
 
