@@ -20,10 +20,23 @@ function withWarnedFacts(plan: Plan): Plan {
   const unpriced = warnings.flatMap(({ code, subject }) => (code === 'no-price' ? subject : []));
   return {
     ...plan,
+    warnings: warnings.map(withFlags),
     ...(!plan.unpriced && unpriced.length > 0 && { unpriced }),
     ...(warnings.some(({ code }) => code === 'minimum-saving') && { belowMinimumSaving: true }),
     ...(warnings.some(({ code }) => code === 'slower-calls') && { slowsCalls: true }),
   };
+}
+
+/** How versions up to 0.17 named a flag in the message, by the warning's cause. */
+const ADVISED = new Map([
+  ['rollout-undoes', /\((--hold-locations)\)/],
+  ['safeguard', /\((--no-traffic-guess|--spread-level [a-z]+)\)\.$/],
+  ['short-outage', /\((--ignore-priority-below 0)\)\.$/],
+]);
+
+function withFlags(warning: Warning): Warning {
+  const [, advised] = ADVISED.get(warning.cause ?? '')?.exec(warning.message) ?? [];
+  return advised && !warning.flags ? { ...warning, flags: advised.split(' ') } : warning;
 }
 
 /** Reads a plan that a server has stored. */

@@ -12,3 +12,14 @@ test.each([
   const { belowMinimumSaving, slowsCalls, unpriced } = upgradePlan({ ...stored, warnings } as never);
   expect({ belowMinimumSaving, slowsCalls, unpriced }).toEqual(fields);
 });
+
+test.each([
+  ['safeguard', 'To allow one, set spreadLevel to node (--spread-level node).', ['--spread-level', 'node']],
+  ['rollout-undoes', 'Use holdLocations (--hold-locations) to prevent this.', ['--hold-locations']],
+  ['short-outage', 'Set it to 0 (--ignore-priority-below 0).', ['--ignore-priority-below', '0']],
+  ['short-outage', 'To rent the room, use repair with new nodes on offer.', undefined],
+  ['input', 'A note (--hold-locations).', undefined],
+])('the warning %s of a plan of 0.17 keeps the flag of "%s"', (cause, message, flags) => {
+  const warnings = [{ code: 'conversion', subject: 'a', cause, message }];
+  expect(upgradePlan({ ...stored, warnings } as never).warnings[0].flags).toEqual(flags);
+});
