@@ -19,6 +19,12 @@ export const NEW_IDENTITY: readonly string[] = [
   `INSERT INTO restow_identity VALUES (${OIDS})`,
   // An administrator may run the restore, and the server may have another role.
   'GRANT SELECT ON restow_identity TO PUBLIC',
+  // The owner of the other tables must be able to restore the next dump. A role that may not hand the table over keeps it.
+  `DO $$ BEGIN
+    EXECUTE 'ALTER TABLE restow_identity OWNER TO '
+      || (SELECT relowner::regrole::text FROM pg_class WHERE oid = 'restow_migrations'::regclass);
+  EXCEPTION WHEN insufficient_privilege THEN NULL;
+  END $$`,
 ];
 
 /** `none` for a new database, or one of an earlier release. `incomplete` for a copy that lacks its rows as yet. */

@@ -132,6 +132,19 @@ test("the server's role can open a database that an administrator has restored",
   expect(await statusOf(key, Object.assign(new URL(copy), { username }).href)).toBe('valid');
 });
 
+test("the tables' owner can restore the next dump after an administrator has restored one", async () => {
+  const username = `role_${crypto.randomUUID().replaceAll('-', '')}`;
+  const asOwner = (database: string) => Object.assign(new URL(database), { username }).href;
+  const databases = [await createDatabase(), await createDatabase(), await createDatabase()];
+  const [original, first, second] = databases;
+  await query(original, `CREATE ROLE ${username} LOGIN PASSWORD '${PASSWORD}'`);
+  for (const database of databases) await query(database, `GRANT ALL ON SCHEMA public TO ${username}`);
+  await restow('first-key', '--database', asOwner(original));
+  await restore(load(dumpOf(original), first));
+  load(dumpOf(first), second);
+  expect(await statusOf(await restore(asOwner(second)), asOwner(second))).toBe('valid');
+});
+
 test('replicas mark the database of an earlier release, and it opens after maintenance', async () => {
   const { original, key } = await usedDatabase();
   await query(original, 'DROP TABLE restow_identity');
