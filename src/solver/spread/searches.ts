@@ -25,6 +25,8 @@ export type Turn =
       readonly most: number;
       /** It also fails if it leaves more nodes undrained. */
       readonly mostUndrained?: number;
+      /** Whether it leaves missed latency limits as they are, and ends once the nodes are drained. */
+      readonly ignoresLimits?: true;
       /** Whether it goes on below `most`. */
       readonly seeksLeast?: true;
     };
@@ -71,7 +73,7 @@ export class SpreadSearches {
     const first = { ...note, bound: Math.max(note.bound, leastPenalty(this.#problem, [])) };
     if (first.penalty > least) {
       this.isOpen = true;
-      yield* this.#fewestBroken(first, yield* this.#mostMet(first));
+      yield* this.#fewestBroken(first, yield* this.#mostMet(first, least));
       this.isOpen = this.#best.broken.length > 0 && !this.#isProved;
     }
     const { broken, penalty } = this.#best;
@@ -89,18 +91,21 @@ export class SpreadSearches {
    * Finds the plan that meets most demands. A drain's rules give way only if that empties a further node.
    * @returns the rules that this plan was free to break
    */
-  *#mostMet(first: Note): Searches<readonly number[]> {
+  *#mostMet(first: Note, least: number): Searches<readonly number[]> {
     const { forDrain, forRepair } = this.#rules;
     let reached = first;
     let allowed: readonly number[] = [];
-    function* tryLifting(lifted: readonly number[], goal?: Pick<Probe, 'mostUndrained'>): Searches {
+    function* tryLifting(lifted: readonly number[], goal?: Partial<Probe>): Searches {
       const probe: Probe = { kind: 'probe', lifted, most: reached.penalty - 1, seeksLeast: true, ...goal };
       const note = yield probe;
       if (succeeds(probe, note)) [reached, allowed] = [note, lifted];
     }
+    // The first search may have spent its work on limits, and left a drain unmet that needs no rule to give way.
+    if (this.#problem.limitRepair && first.undrained > 0 && forDrain.length > 0)
+      yield* tryLifting([], { mostUndrained: first.undrained - 1, ignoresLimits: true });
     for (const stage of forDrain)
       if (reached.undrained > 0) yield* tryLifting(stage, { mostUndrained: reached.undrained - 1 });
-    if (reached === first && forRepair.length > 0) yield* tryLifting(forRepair);
+    if (allowed.length === 0 && forRepair.length > 0 && reached.penalty > least) yield* tryLifting(forRepair);
     if (reached !== first) this.#best = reached;
     return allowed;
   }

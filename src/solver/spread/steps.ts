@@ -122,10 +122,11 @@ function mostWork(problem: Problem, { seeksLeast }: Probe, { gain }: SpreadRun):
 
 function searched(problem: Problem, { granted }: YieldingSpread, turn: Turn): Problem {
   const lifted = [...granted, ...('lifted' in turn ? turn.lifted : [])];
-  const key = `${turn.kind === 'probe'} ${lifted}`;
+  const ignoresLimits = turn.kind === 'probe' && turn.ignoresLimits;
+  const key = `${turn.kind === 'probe'} ${ignoresLimits} ${lifted}`;
   const last = lastSearched(problem);
   if (last.key === key && last.problem) return last.problem;
-  const relaxed = withoutRules(problem, lifted);
+  const relaxed = withoutRules(ignoresLimits ? { ...problem, limitRepair: undefined } : problem, lifted);
   last.key = key;
   last.problem = turn.kind === 'probe' ? withoutSavings(relaxed) : relaxed;
   return last.problem;
@@ -164,7 +165,8 @@ function lookedAt(
   const note = { penalty, bound, broken: [], undrained, isDone: run.done, work: run.work };
   if (turn.kind !== 'probe') return { ...state, notes: [...state.notes, note], work: 0 };
   const isFound = succeeds(turn, note);
-  const isDecided = bound > turn.most || (turn.seeksLeast ? penalty === bound : isFound);
+  const isLeast = turn.ignoresLimits ? undrained === 0 : penalty === bound;
+  const isDecided = bound > turn.most || (turn.seeksLeast ? isLeast : isFound);
   const hasGained = turn.seeksLeast && isFound && penalty !== state.gain?.penalty;
   const paused = hasGained ? { ...state, probed: run.best, gain: { penalty, work: run.work } } : state;
   if (!isDecided && !run.done && run.work < mostWork(problem, turn, paused)) return { ...paused, work: 0 };

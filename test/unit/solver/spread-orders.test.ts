@@ -198,6 +198,16 @@ describe('a blocked drain', () => {
     expect([new Set(zonesOf(found, 'web')).size, gaveWay(found)]).toEqual([2, []]);
   });
 
+  test('is not taken for one because the repair of a limit came first', async () => {
+    const found = await repaired(nodes, [
+      on('web', 0.5, 'a1 c1'),
+      on('db', 1, 'a2'),
+      on('mail', 2, 'a2'),
+      on('cache', 3, 'a1', { movable: false }),
+    ]);
+    expect([found.unmet, new Set(zonesOf(found, 'web')).size, gaveWay(found)]).toEqual([[], 2, []]);
+  });
+
   test('is freed beside a repair, by the zone of the repaired workload', async () => {
     const staying = [on('db', 2, 'a2'), on('cache', 2, 'a1'), on('mail', 1, 'b1')];
     const found = await repaired(
