@@ -31,7 +31,6 @@ function withWarnedFacts(plan: Plan): Plan {
 const ADVISED = new Map([
   ['rollout-undoes', /\((--hold-locations)\)/],
   ['safeguard', /\((--no-traffic-guess|--spread-level [a-z]+)\)\.$/],
-  ['short-outage', /\((--ignore-priority-below 0)\)\.$/],
 ]);
 
 function withFlags(warning: Warning): Warning {

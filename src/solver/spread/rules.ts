@@ -57,22 +57,22 @@ export function yieldingSpread(
     ...(repairsLimits(options) ? [] : wideOf(late)),
   ]);
   const open = (rules: number[]): number[] => (target ? [] : rules.filter((index) => !granted.has(index)));
-  const repaired = late.union(faultyWorkloads(problem));
-  const forDrain = drainStages(problem, open(drain ? all : []), repaired);
-  const forRepair = open(wideOf(repaired));
+  const faulty = faultyWorkloads(problem);
+  const forDrain = drainStages(problem, open(drain ? all : []), faulty);
+  const forRepair = open(wideOf(late.union(faulty)));
   return granted.size + forDrain.length + forRepair.length > 0
     ? { granted: [...granted], forDrain, forRepair }
     : undefined;
 }
 
 /**
- * A probe gains by every demand that it meets, so it would also give up a zone for a repair. The nodes and zones of
- * repaired workloads therefore come last, and of these first those with a replica to drain.
+ * A drain's probe also gains by each fault that it repairs, and might give up a zone for that. The nodes and zones of
+ * faulty workloads therefore come last, and of these first those with a replica to drain.
  */
-function drainStages(problem: Problem, rules: number[], repaired: ReadonlySet<number>): number[][] {
+function drainStages(problem: Problem, rules: number[], faulty: ReadonlySet<number>): number[][] {
   const { drained, groupNode, groupWorkload } = problem;
   const leaving = new Set(groupWorkload.filter((_, group) => drained[groupNode[group]]));
-  const stages = [repaired, repaired.difference(leaving), new Set<number>()].map((kept) =>
+  const stages = [faulty, faulty.difference(leaving), new Set<number>()].map((kept) =>
     rules.filter((index) => {
       const { level, subjects } = spreadRule(problem, index);
       return WIDE_LEVELS.includes(level) || !kept.has(subjects[0]);

@@ -26,7 +26,7 @@ export type Turn =
       /** It also fails if it leaves more nodes undrained. */
       readonly mostUndrained?: number;
       /** Whether it leaves missed latency limits as they are, and ends once the nodes are drained. */
-      readonly ignoresLimits?: true;
+      readonly ignoresLimits?: boolean;
       /** Whether it goes on below `most`. */
       readonly seeksLeast?: true;
     };
@@ -88,7 +88,8 @@ export class SpreadSearches {
   }
 
   /**
-   * Finds the plan that meets most demands. A drain's rules give way only if that empties a further node.
+   * Finds the plan that meets most demands: first the drain, and then the repair. A drain's probes ignore missed limits,
+   * so that they give up no zone for one, and count only if they empty a further node.
    * @returns the rules that this plan was free to break
    */
   *#mostMet(first: Note, least: number): Searches<readonly number[]> {
@@ -100,12 +101,15 @@ export class SpreadSearches {
       const note = yield probe;
       if (succeeds(probe, note)) [reached, allowed] = [note, lifted];
     }
+    const ignoresLimits = this.#problem.limitRepair !== undefined;
     // The first search may have spent its work on limits, and left a drain unmet that needs no rule to give way.
-    if (this.#problem.limitRepair && first.undrained > 0 && forDrain.length > 0)
-      yield* tryLifting([], { mostUndrained: first.undrained - 1, ignoresLimits: true });
-    for (const stage of forDrain)
-      if (reached.undrained > 0) yield* tryLifting(stage, { mostUndrained: reached.undrained - 1 });
-    if (allowed.length === 0 && forRepair.length > 0 && reached.penalty > least) yield* tryLifting(forRepair);
+    const stages = ignoresLimits && forDrain.length > 0 ? [[], ...forDrain] : forDrain;
+    for (const stage of stages)
+      if (reached.undrained > 0)
+        yield* tryLifting(stage, { mostUndrained: reached.undrained - 1, ignoresLimits });
+    const isRepairLeft = ignoresLimits || allowed.length === 0;
+    if (isRepairLeft && forRepair.length > 0 && reached.penalty > least)
+      yield* tryLifting([...new Set([...reached.broken, ...forRepair])]);
     if (reached !== first) this.#best = reached;
     return allowed;
   }

@@ -112,8 +112,8 @@ function pauseOf(
 }
 
 /**
- * The work at which a probe gives up. No later search lifts the rules for a demand that the first probe leaves unmet, so
- * that one goes on while it gains.
+ * The work at which a probe gives up. No later search lifts the rules for a demand that the probes for the least
+ * penalty leave unmet, so these go on while they gain.
  */
 function mostWork(problem: Problem, { seeksLeast }: Probe, { gain }: SpreadRun): number {
   const earned = seeksLeast && gain ? Math.min(PATIENCE * gain.work, DEFAULT_WORK_LIMIT) : 0;
@@ -122,7 +122,7 @@ function mostWork(problem: Problem, { seeksLeast }: Probe, { gain }: SpreadRun):
 
 function searched(problem: Problem, { granted }: YieldingSpread, turn: Turn): Problem {
   const lifted = [...granted, ...('lifted' in turn ? turn.lifted : [])];
-  const ignoresLimits = turn.kind === 'probe' && turn.ignoresLimits;
+  const ignoresLimits = turn.kind === 'probe' && turn.ignoresLimits === true;
   const key = `${turn.kind === 'probe'} ${ignoresLimits} ${lifted}`;
   const last = lastSearched(problem);
   if (last.key === key && last.problem) return last.problem;
@@ -167,8 +167,12 @@ function lookedAt(
   const isFound = succeeds(turn, note);
   const isLeast = turn.ignoresLimits ? undrained === 0 : penalty === bound;
   const isDecided = bound > turn.most || (turn.seeksLeast ? isLeast : isFound);
-  const hasGained = turn.seeksLeast && isFound && penalty !== state.gain?.penalty;
-  const paused = hasGained ? { ...state, probed: run.best, gain: { penalty, work: run.work } } : state;
+  // A repair meets its limits one by one, so its probe makes progress long before it beats an earlier plan.
+  const counts = isFound || problem.limitRepair !== undefined;
+  const hasGained = turn.seeksLeast && counts && penalty !== state.gain?.penalty;
+  const paused = hasGained
+    ? { ...state, probed: isFound ? run.best : state.probed, gain: { penalty, work: run.work } }
+    : state;
   if (!isDecided && !run.done && run.work < mostWork(problem, turn, paused)) return { ...paused, work: 0 };
   const ended = { ...state, probe: undefined, gain: undefined };
   if (!isFound) return { ...ended, notes: [...state.notes, note], work: 0 };

@@ -16,7 +16,6 @@ test.each([
 test.each([
   ['safeguard', 'To allow one, set spreadLevel to node (--spread-level node).', ['--spread-level', 'node']],
   ['rollout-undoes', 'Use holdLocations (--hold-locations) to prevent this.', ['--hold-locations']],
-  ['short-outage', 'Set it to 0 (--ignore-priority-below 0).', ['--ignore-priority-below', '0']],
   ['short-outage', 'To rent the room, use repair with new nodes on offer.', undefined],
   ['input', 'A note (--hold-locations).', undefined],
 ])('the warning %s of a plan of 0.17 keeps the flag of "%s"', (cause, message, flags) => {
