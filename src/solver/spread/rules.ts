@@ -13,8 +13,8 @@ import type { Problem, Schedule, YieldingSpread } from '../../model/problem.ts';
 import { unavoidableExceptions, WIDE_LEVELS } from '../../model/request/sole-places.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { rowsOf, type ScheduleRow } from '../core/schedule.ts';
-import { pinnedNodes } from '../costs/levels.ts';
 import { missedLimits } from '../costs/missed-limits.ts';
+import { blockedNodes } from './blocked-nodes.ts';
 
 type SpreadRule = AtMost & Required<Pick<AtMost, 'level'>>;
 
@@ -39,10 +39,10 @@ export function yieldingSpread(
     snapshot,
     openable?.map((pool) => ({ ...pool, count: Math.min(pool.count, 2) })),
   );
-  const pinned = pinnedNodes(problem);
-  const blocked = new Set(problem.nodeNames.filter((_, node) => problem.drained[node] && pinned[node]));
-  const drained = new Set(drain?.nodes).difference(blocked);
-  const unavoidable = unavoidableExceptions(cluster, options, { drained, blocked });
+  const blocked = blockedNodes(problem);
+  const staying = new Set(blocked.map((node) => problem.nodeNames[node]));
+  const drained = new Set(drain?.nodes).difference(staying);
+  const unavoidable = unavoidableExceptions(cluster, options, { drained, blocked: staying });
   const wideOf = (workloads: ReadonlySet<number>): number[] =>
     all.filter((index) => {
       const { level, subjects } = spreadRule(problem, index);
@@ -61,7 +61,7 @@ export function yieldingSpread(
   const forDrain = drainStages(problem, open(drain ? all : []), faulty);
   const forRepair = open(wideOf(late.union(faulty)));
   return granted.size + forDrain.length + forRepair.length > 0
-    ? { granted: [...granted], forDrain, forRepair }
+    ? { blocked, granted: [...granted], forDrain, forRepair }
     : undefined;
 }
 

@@ -38,7 +38,7 @@ export interface Note {
   readonly bound: number;
   /** The rules that its plan breaks, beyond the granted ones. */
   readonly broken: readonly number[];
-  /** The number of nodes to drain that its plan leaves in use, although they have no pinned replica. */
+  /** The number of nodes to drain that its plan leaves in use, beyond the blocked ones. */
   readonly undrained: number;
   readonly isDone: boolean;
   readonly work: number;

@@ -5,7 +5,7 @@ import type { Problem, Schedule, YieldingSpread } from '../../model/problem.ts';
 import { perObject } from '../../model/values/memoized.ts';
 import { byLevels } from '../core/order.ts';
 import { NO_STATE, type Outcome, type StepResult } from '../core/strategy.ts';
-import { evaluate, isProved, levelsOf, pinnedNodes, trivialBounds } from '../costs/levels.ts';
+import { evaluate, isProved, levelsOf, trivialBounds } from '../costs/levels.ts';
 import { penaltiesIn } from '../costs/money.ts';
 import { progressAfter } from '../costs/progress.ts';
 import { isPreferred, scoreOf } from '../objective/objective.ts';
@@ -158,10 +158,8 @@ function lookedAt(
   const penalty = penaltyOf(problem, run.best);
   const bound = Math.min(penalty, penaltiesIn(problem, Math.min(run.bounds[0], Number.MAX_SAFE_INTEGER)));
   const { hosted } = progressAfter(problem, run.best);
-  const pinned = pinnedNodes(problem);
-  const undrained = problem.drained.filter(
-    (isNamed, node) => isNamed && !pinned[node] && hosted[node] > 0,
-  ).length;
+  const inUse = problem.drained.filter((isNamed, node) => isNamed && hosted[node] > 0).length;
+  const undrained = inUse - rules.blocked.length;
   const note = { penalty, bound, broken: [], undrained, isDone: run.done, work: run.work };
   if (turn.kind !== 'probe') return { ...state, notes: [...state.notes, note], work: 0 };
   const isFound = succeeds(turn, note);

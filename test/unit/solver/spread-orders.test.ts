@@ -164,11 +164,15 @@ describe('a blocked drain', () => {
   const repaired = (some: object[], workloads: object[]) =>
     plan({ nodes: some, workloads, calls, latency: { pairs } }, { drain: { nodes: ['c1'] }, repair: true });
 
-  test('gives up no zone to save traffic', async () => {
+  test.each([
+    ['a pin', [pinned('db', 'b1')]],
+    ['a pod that fits nowhere', [on('db', 3, 'b1'), on('mail', 1.5, 'a1 a2', { movable: false })]],
+    ['more pods than fit', [on('db', 1, 'b1 b1 b1'), on('mail', 1.5, 'a1 a2')]],
+  ])('gives up no zone to save traffic, with %s', async (_, blocking) => {
     const found = await plan(
       {
         nodes: nodes.slice(0, 3),
-        workloads: [pinned('db', 'b1'), on('web', 1, 'a1 b1'), pinned('api', 'a2')],
+        workloads: [...blocking, on('web', 1, 'a1 b1'), pinned('api', 'a2')],
         calls: [{ from: 'web', to: 'api', stress: '20M' }],
       },
       { drain: { nodes: ['b1'] } },

@@ -1,0 +1,40 @@
+/** Finds nodes of a drain that no plan can empty, whatever gives way. No level of the spread is given up for these. */
+import { leastRequest, type Problem, released } from '../../model/problem.ts';
+import { sum } from '../core/sum.ts';
+
+/** Those with a pinned replica, and those whose replicas lack room even if no other node is drained. */
+export function blockedNodes(problem: Problem): number[] {
+  const { resources, demand, drained, groupNode, groupWorkload, groupCount, groupMovable } = problem;
+  const leaving = Map.groupBy(
+    groupNode.keys().filter((group) => drained[groupNode[group]]),
+    (group) => groupNode[group],
+  );
+  const rooms = Array.from({ length: leaving.size > 0 ? resources : 0 }, (_, k) => roomFor(problem, k));
+  const lacksRoom = (groups: readonly number[]): boolean =>
+    rooms.some(({ total, largest }, k) => {
+      const requests = groups.map((group) => demand[groupWorkload[group] * resources + k]);
+      const all = sum(requests.map((request, at) => request * groupCount[groups[at]]));
+      return all > total || requests.some((request) => request > largest);
+    });
+  return [...leaving].flatMap(([node, groups]) =>
+    groups.some((group) => !groupMovable[group]) || lacksRoom(groups) ? node : [],
+  );
+}
+
+/** Upper bounds on what the open nodes can take of a resource, in all and on one node, however their replicas move. */
+function roomFor(problem: Problem, resource: number): { total: number; largest: number } {
+  const { resources, capacity, use, open, drained, unlisted, groupNode, groupCount, groupMovable } = problem;
+  const room = Array.from(open, (isOpen, node) =>
+    isOpen ? Math.max(capacity[node * resources + resource], use[node * resources + resource]) : 0,
+  );
+  let movable = 0;
+  for (const [group, node] of groupNode.entries()) {
+    if (!open[node] || drained[node]) continue;
+    if (groupMovable[group]) movable += groupCount[group] * leastRequest(problem, group, resource);
+    else room[node] -= groupCount[group] * released(problem, group, resource);
+  }
+  return {
+    total: Math.max(0, sum(room.map((amount, node) => amount * (1 + (unlisted?.[node] ?? 0)))) - movable),
+    largest: room.reduce((most, amount) => Math.max(most, amount), 0),
+  };
+}
