@@ -2,7 +2,7 @@
 import { leastRequest, type Problem, released } from '../../model/problem.ts';
 import { sum } from '../core/sum.ts';
 
-/** Those with a pinned replica, and those whose replicas lack room even if no other node is drained. */
+/** Those with a pinned replica, and those whose replicas exceed the room of the open nodes. Fragmented room is missed. */
 export function blockedNodes(problem: Problem): number[] {
   const { resources, demand, drained, groupNode, groupWorkload, groupCount, groupMovable } = problem;
   const leaving = Map.groupBy(
@@ -23,13 +23,13 @@ export function blockedNodes(problem: Problem): number[] {
 
 /** Upper bounds on what the open nodes can take of a resource, in all and on one node, however their replicas move. */
 function roomFor(problem: Problem, resource: number): { total: number; largest: number } {
-  const { resources, capacity, use, open, drained, unlisted, groupNode, groupCount, groupMovable } = problem;
+  const { resources, capacity, use, open, unlisted, groupNode, groupCount, groupMovable } = problem;
   const room = Array.from(open, (isOpen, node) =>
     isOpen ? Math.max(capacity[node * resources + resource], use[node * resources + resource]) : 0,
   );
   let movable = 0;
   for (const [group, node] of groupNode.entries()) {
-    if (!open[node] || drained[node]) continue;
+    if (!open[node]) continue;
     if (groupMovable[group]) movable += groupCount[group] * leastRequest(problem, group, resource);
     else room[node] -= groupCount[group] * released(problem, group, resource);
   }

@@ -25,7 +25,7 @@ export type Turn =
       readonly most: number;
       /** It also fails if it leaves more nodes undrained. */
       readonly mostUndrained?: number;
-      /** Whether it leaves missed latency limits as they are, and ends once the nodes are drained. */
+      /** Whether it leaves missed latency limits as they are. */
       readonly ignoresLimits?: boolean;
       /** Whether it goes on below `most`. */
       readonly seeksLeast?: true;
@@ -44,6 +44,8 @@ export interface Note {
   readonly work: number;
 }
 
+type Standing = Pick<Note, 'penalty' | 'undrained' | 'broken'>;
+
 export type Probe = Extract<Turn, { kind: 'probe' }>;
 
 export function succeeds({ most, mostUndrained = Infinity }: Probe, { penalty, undrained }: Note): boolean {
@@ -57,8 +59,10 @@ export class SpreadSearches {
   isOpen = false;
   readonly #problem: Problem;
   readonly #rules: YieldingSpread;
-  /** The penalty of the best probe, and the rules that its plan breaks. */
-  #best: Pick<Note, 'penalty' | 'broken'> = { penalty: 0, broken: [] };
+  /** The best plan of the first search and the probes. */
+  #best: Standing = { penalty: 0, undrained: 0, broken: [] };
+  /** Whether the probes are for a drain beside a repair of latency limits. */
+  #ignoresLimits = false;
   #work = 0;
   #isProved = true;
 
@@ -73,7 +77,7 @@ export class SpreadSearches {
     const first = { ...note, bound: Math.max(note.bound, leastPenalty(this.#problem, [])) };
     if (first.penalty > least) {
       this.isOpen = true;
-      yield* this.#fewestBroken(first, yield* this.#mostMet(first, least));
+      yield* this.#probes(first, least);
       this.isOpen = this.#best.broken.length > 0 && !this.#isProved;
     }
     const { broken, penalty } = this.#best;
@@ -87,31 +91,53 @@ export class SpreadSearches {
     if (mayKeepAll && (broken.length === 0 || this.isOpen)) yield { kind: 'strict' };
   }
 
+  /** Settles the drain first, and then the repair. So no zone gives way for a limit, and no limit delays the drain. */
+  *#probes(first: Note, least: number): Searches {
+    const { forRepair } = this.#rules;
+    const hasLimits = this.#problem.limitRepair !== undefined;
+    this.#best = first;
+    this.#ignoresLimits = hasLimits;
+    const allowed = yield* this.#mostDrained();
+    yield* this.#fewestBroken(first, allowed);
+    this.#ignoresLimits = false;
+    // Without limits, a drain's probe has repaired what it could.
+    const isRepairLeft = this.#best.penalty > least && (hasLimits || allowed.length === 0);
+    if (!isRepairLeft || forRepair.length === 0) return;
+    const lifted = [...new Set([...this.#best.broken, ...forRepair])];
+    if (yield* this.#tryForLess(lifted)) yield* this.#fewestBroken(first, lifted);
+  }
+
   /**
-   * Finds the plan that meets most demands: first the drain, and then the repair. A drain's probes ignore missed limits,
-   * so that they give up no zone for one, and count only if they empty a further node.
-   * @returns the rules that this plan was free to break
+   * A stage of the drain's rules counts only if it empties a further node.
+   * @returns the last stage that did
    */
-  *#mostMet(first: Note, least: number): Searches<readonly number[]> {
-    const { forDrain, forRepair } = this.#rules;
-    let reached = first;
-    let allowed: readonly number[] = [];
-    function* tryLifting(lifted: readonly number[], goal?: Partial<Probe>): Searches {
-      const probe: Probe = { kind: 'probe', lifted, most: reached.penalty - 1, seeksLeast: true, ...goal };
-      const note = yield probe;
-      if (succeeds(probe, note)) [reached, allowed] = [note, lifted];
-    }
-    const ignoresLimits = this.#problem.limitRepair !== undefined;
+  *#mostDrained(): Searches<readonly number[]> {
+    const { forDrain } = this.#rules;
     // The first search may have spent its work on limits, and left a drain unmet that needs no rule to give way.
-    const stages = ignoresLimits && forDrain.length > 0 ? [[], ...forDrain] : forDrain;
-    for (const stage of stages)
-      if (reached.undrained > 0)
-        yield* tryLifting(stage, { mostUndrained: reached.undrained - 1, ignoresLimits });
-    const isRepairLeft = ignoresLimits || allowed.length === 0;
-    if (isRepairLeft && forRepair.length > 0 && reached.penalty > least)
-      yield* tryLifting([...new Set([...reached.broken, ...forRepair])]);
-    if (reached !== first) this.#best = reached;
+    const stages = this.#ignoresLimits && forDrain.length > 0 ? [[], ...forDrain] : forDrain;
+    let allowed: readonly number[] = [];
+    for (const stage of stages) {
+      const { undrained } = this.#best;
+      if (undrained > 0 && (yield* this.#tryForLess(stage, { mostUndrained: undrained - 1 })))
+        allowed = stage;
+    }
     return allowed;
+  }
+
+  /** Whether a plan that breaks only these rules meets more demands. The one that meets most then becomes the best. */
+  *#tryForLess(lifted: readonly number[], goal?: Pick<Probe, 'mostUndrained'>): Searches<boolean> {
+    const most = this.#best.penalty - 1;
+    const ignoresLimits = this.#ignoresLimits;
+    const probe: Probe = { kind: 'probe', lifted, most, ignoresLimits, seeksLeast: true, ...goal };
+    const found = yield probe;
+    if (succeeds(probe, found)) this.#best = found;
+    return this.#best === found;
+  }
+
+  /** The highest penalty that counts as equal to this one. All limits together cost less than one surcharge. */
+  #asGoodAs({ penalty }: Standing): number {
+    const { surcharge } = this.#problem;
+    return this.#ignoresLimits ? penalty - (penalty % surcharge) + surcharge - 1 : penalty;
   }
 
   *#fewestBroken(first: Note, rules: readonly number[]): Searches {
@@ -153,17 +179,18 @@ export class SpreadSearches {
       if (best.broken.length < 2 || !best.broken.includes(index)) continue;
       if (yield* this.#tryWithout(allowed.filter((other) => other !== index)))
         yield* this.#takeBack(this.#best.broken);
-      if (this.#best.penalty === best.penalty && this.#best.broken.length >= best.broken.length)
-        this.#best = best;
+      const isAsGood = this.#asGoodAs(this.#best) === this.#asGoodAs(best);
+      if (isAsGood && this.#best.broken.length >= best.broken.length) this.#best = best;
     }
     if (this.#best.broken === tried) this.#isProved = isProved;
   }
 
   /** Whether a plan that breaks only these rules meets as many demands. It then becomes the best. */
   *#tryWithout(lifted: readonly number[]): Searches<boolean> {
-    const most = this.#best.penalty;
+    const most = this.#asGoodAs(this.#best);
+    const ignoresLimits = this.#ignoresLimits;
     if (leastPenalty(this.#problem, lifted) > most) return false;
-    const found = this.#work < ALL_PROBES ? yield { kind: 'probe', lifted, most } : undefined;
+    const found = this.#work < ALL_PROBES ? yield { kind: 'probe', lifted, most, ignoresLimits } : undefined;
     this.#work += found?.work ?? 0;
     if (found && found.penalty <= most) this.#best = found;
     else this.#isProved &&= found !== undefined && found.bound > most;

@@ -126,10 +126,14 @@ function searched(problem: Problem, { granted }: YieldingSpread, turn: Turn): Pr
   const key = `${turn.kind === 'probe'} ${ignoresLimits} ${lifted}`;
   const last = lastSearched(problem);
   if (last.key === key && last.problem) return last.problem;
-  const relaxed = withoutRules(ignoresLimits ? { ...problem, limitRepair: undefined } : problem, lifted);
+  const relaxed = withoutRules(asSeenBy(problem, turn), lifted);
   last.key = key;
   last.problem = turn.kind === 'probe' ? withoutSavings(relaxed) : relaxed;
   return last.problem;
+}
+
+function asSeenBy(problem: Problem, turn: Turn): Problem {
+  return turn.kind === 'probe' && turn.ignoresLimits ? { ...problem, limitRepair: undefined } : problem;
 }
 
 /** A probe gains nothing by emptying further nodes, so it gathers no workload for a saving. */
@@ -163,7 +167,7 @@ function lookedAt(
   const note = { penalty, bound, broken: [], undrained, isDone: run.done, work: run.work };
   if (turn.kind !== 'probe') return { ...state, notes: [...state.notes, note], work: 0 };
   const isFound = succeeds(turn, note);
-  const isLeast = turn.ignoresLimits ? undrained === 0 : penalty === bound;
+  const isLeast = turn.ignoresLimits ? isFound && undrained === 0 : penalty === bound;
   const isDecided = bound > turn.most || (turn.seeksLeast ? isLeast : isFound);
   // A repair meets its limits one by one, so its probe makes progress long before it beats an earlier plan.
   const counts = isFound || problem.limitRepair !== undefined;
@@ -177,7 +181,8 @@ function lookedAt(
   const { schedule, work } = withFewerBroken(problem, rules, run.best, turn.lifted);
   const broken = brokenRules(problem, turn.lifted, schedule);
   const earlier = turn.seeksLeast ? undefined : state.probed;
-  const probed = earlier && byLoss(problem, rules, schedule, earlier) >= 0 ? earlier : schedule;
+  const probed =
+    earlier && byLoss(asSeenBy(problem, turn), rules, schedule, earlier) >= 0 ? earlier : schedule;
   return { ...ended, probed, notes: [...state.notes, { ...note, broken }], work };
 }
 

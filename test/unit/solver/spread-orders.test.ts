@@ -222,6 +222,43 @@ describe('a blocked drain', () => {
   });
 });
 
+test('a drain gives up a zone rather than a node, although a repair beside it gives up a region', async () => {
+  const [a, b, far] = ['eu-west-1a', 'eu-west-1b', 'us-east-1a'];
+  const sized = (name: string, place: string, allocatable: object) => ({ ...node(name, place), allocatable });
+  const whole = { cpu: 2, memory: '1Gi' };
+  const device = { 'example.com/x': 1 };
+  const pairs = [
+    [a, b, 800],
+    [a, far, 80_000],
+    [b, far, 80_000],
+  ].map(([from, to, microseconds]) => ({ from, to, microseconds }));
+  const found = await plan(
+    {
+      nodes: [
+        sized('a1', a, whole),
+        sized('a2', a, { cpu: 4 }),
+        sized('a3', a, { cpu: 1 }),
+        sized('b1', b, whole),
+        sized('c1', a, whole),
+        sized('d1', b, device),
+        sized('d2', a, { 'example.com/x': 2 }),
+        sized('u1', far, device),
+      ],
+      workloads: [
+        on('old', 2, 'c1', { requests: whole }),
+        on('n', 2, 'a1 a2'),
+        on('z', 1, 'b1 b1 a3'),
+        on('late', 0, 'd1 u1', { requests: device }),
+        on('db', 0, 'd2', { requests: device, movable: false }),
+      ],
+      calls: [{ from: 'late', to: 'db', maxLatencyMicroseconds: 1000 }],
+      latency: { pairs },
+    },
+    { drain: { nodes: ['c1'] }, repair: true },
+  );
+  expect([found.unmet, found.calls.keptAfter, gaveWay(found)]).toEqual([[], 1, ['zone', 'region']]);
+});
+
 test('a workload gives way whose caller must stay near its callee', async () => {
   const places = ['eu-central-1a', 'eu-west-1a', 'europe-west4-a'];
   const pairs = [
