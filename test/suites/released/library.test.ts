@@ -75,8 +75,16 @@ test.each(releasesFrom('0.5'))(
     const [saved, shop] = [`test/suites/released/plan-${number}.json`, input].map((file) =>
       JSON.parse(readFileSync(file, 'utf8')),
     );
+    // Version 0.17 named the flag of this warning only in its message.
+    const warnings = saved.warnings.map((each: { cause?: string }) =>
+      each.cause === 'safeguard' ? { ...each, flags: ['--spread-level', 'node'] } : each,
+    );
     // Version 0.6 kept no room for a lost node within its holds.
-    expect(readPlan(saved)).toEqual({ ...saved, ...(number === 8 && { facts: { looseHolds: true } }) });
+    expect(readPlan(saved)).toEqual({
+      ...saved,
+      warnings,
+      ...(number === 8 && { facts: { looseHolds: true } }),
+    });
     expect(check(shop, saved).violations).toEqual([]);
     expect(
       // Releases up to 0.15 counted traffic without prices as free.
