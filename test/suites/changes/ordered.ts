@@ -37,6 +37,14 @@ export const ORDERED_CHANGES: readonly OrderedChange[] = [
     kinds: ['saves less', 'saves more', 'less spread'],
   },
   {
+    // Version 0.17 puts both replicas of `gateway` on one node to save traffic, and still cannot empty their old node.
+    reason:
+      'No workload gives up its spread for the drain of a node whose pods exceed the room of the other nodes.',
+    inputs: /^snapshot-zones-1-12$/,
+    questions: ['drain location'],
+    kinds: ['saves less'],
+  },
+  {
     reason: 'Calls through Istio or Linkerd are billed by their known route.',
     inputs: /^calls-(istio|linkerd)-/,
     kinds: ['saves more'],
