@@ -20,6 +20,7 @@ export const RELEASE_COMMITS = {
   '0.16': '32d6dccc',
   '0.17': '4508ca68',
   '0.18': '1a04d457',
+  '0.19': '92c7b24d',
 } as const;
 export type Version = keyof typeof RELEASE_COMMITS;
 

@@ -1,0 +1,3 @@
+growth: 2
+reserve: no-zone-loss
+steps: [zone-room]
