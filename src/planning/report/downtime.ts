@@ -14,6 +14,20 @@ export function cutOffText(warnings: Plan['warnings'] = []): string | undefined 
   return services.length > 0 ? `cuts off ${firstAndMore(services)}` : undefined;
 }
 
+/** A clause that follows a gap, whose bound also holds for plans with needless restarts. Empty if it needs none. */
+export function sparedRestartsText({ sparesRestarts, status, options }: Plan): string {
+  const condition = ', if a restart counts as any other move';
+  if (sparesRestarts) {
+    const { moves, slots } = sparesRestarts;
+    const further = moves > 0 ? counted(moves, 'further moves') : counted(slots, 'further slots');
+    return `${condition}: ${further} ${(moves || slots) === 1 ? 'spares' : 'spare'} a restart`;
+  }
+  // The moves that are kept from an earlier plan may spare a restart too.
+  return status === 'feasible' && options.from && (options.allowRecreate || options.restarts)
+    ? condition
+    : '';
+}
+
 /** @param warnings those of the plan's report. Without them, the text promises only the order of the moves. */
 export function downtimeText(
   {

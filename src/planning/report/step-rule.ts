@@ -14,8 +14,11 @@ export interface StepRule {
   /** The missing input, if the step cannot be planned. */
   lacks?(request: PlanRequest): KnownNeed | undefined;
   risk(request: PlanRequest, plan?: Plan): string;
-  /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
-  isUsed?(request: PlanRequest, plan: Plan): boolean;
+  /**
+   * Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes.
+   * @param before the request without the step
+   */
+  isUsed?(request: PlanRequest, plan: Plan, before?: PlanRequest): boolean;
   /** Whether the step's risk and requirement hold for a plan, which may be that of another step. Default: `isUsed`. */
   appliesTo?(request: PlanRequest, plan: Plan): boolean;
   /** Whether it permits downtime or the loss of data, which a small saving is not worth. */

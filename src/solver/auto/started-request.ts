@@ -31,7 +31,10 @@ export function startedRequest(
     const maxMoves = options.maxMoves + places().length;
     return { canonical, resolved: resolveOptions(canonical, { ...options, maxMoves }) };
   });
-  const restricted = once(() => requestProblem(started().canonical, started().resolved));
+  const restricted = once(() => ({
+    ...requestProblem(started().canonical, started().resolved),
+    restarts: undefined,
+  }));
   return {
     closed: undefined,
     staying: [],

@@ -75,6 +75,8 @@ export interface StepResult {
   mix?: Schedule;
   /** Where `best` has too many types: the last schedule before it that had not. */
   withinTypes?: Schedule | undefined;
+  /** Where `best` spares restarts: the size of the plan with these restarts, whose objective is better. */
+  unspared?: { readonly moves: number; readonly slots: number } | undefined;
   /** Valid lower bounds, one per level of the objective (`levels.ts`), in money units or counts. */
   bounds: number[];
   done: boolean;
@@ -98,6 +100,7 @@ export interface Outcome {
   missing?: readonly Missing[] | undefined;
   room?: StepResult['room'] | undefined;
   relaxed?: Relaxed | undefined;
+  unspared?: StepResult['unspared'];
   /** Overrides the move mode of all workloads, unless undefined. */
   mode: Move['mode'] | undefined;
   /** Set for a baseline. Parts of its plan may break rules too, so it has no saving curve. */

@@ -18,6 +18,16 @@ export type Findings = Pick<StepResult, 'best' | 'bounds' | 'binding'>;
 /** The findings of a sequence that judges its plans itself. They are its whole result. */
 export type Verdict = Omit<StepResult, 'state' | 'work' | 'done' | 'engineFailed'>;
 
+export function verdictOf({
+  state: _,
+  work: __,
+  done: ___,
+  engineFailed: ____,
+  ...verdict
+}: StepResult): Verdict {
+  return verdict;
+}
+
 /** Its step also gets the work of the sequence so far. */
 export type Searcher = Pick<Strategy, 'start'> & {
   step(...args: [...Required<Parameters<Strategy['step']>>, spent: number]): Promise<StepResult>;
@@ -76,6 +86,13 @@ export function* turn<Note extends object>(
   note: (look: Look) => Note | undefined,
 ): Searches<Note> {
   return (yield { ...search, note }) as Note;
+}
+
+/** The next amount of work, in a geometric series, at which a search is looked at. */
+export function nextPause(first: number, spent: number, growth = 2): number {
+  let pause = first;
+  while (pause <= spent) pause = Math.ceil(pause * growth);
+  return pause;
 }
 
 type Base = Strategy & { readonly endOf: typeof endStateOf };

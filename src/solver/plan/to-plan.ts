@@ -33,6 +33,7 @@ import { planRoom, roomLevels, startedCalls } from './room.ts';
 import { gatheredWarnings, lateWarnings, takenRoom } from './room-warnings.ts';
 import { savingCurvePoints } from './saving-curve.ts';
 import { replay } from './slots.ts';
+import { sparedRestartsField } from './spared-restarts.ts';
 import { undrained, unreached, unrepaired } from './unmet.ts';
 
 /** The cluster, the digests of the request, and the version of the solver. */
@@ -118,6 +119,7 @@ export function toPlan(
       levels,
     },
     downtime: slots.reduce((sum, { downtime }) => sum + downtime, 0),
+    ...sparedRestartsField(problem, score, outcome),
     calls: callsKept(problem, schedule),
     ...(communication && { communication }),
     ...trafficField(snapshot, options),

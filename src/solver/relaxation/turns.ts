@@ -7,8 +7,9 @@ import type { StepResult } from '../core/strategy.ts';
 import { sum } from '../core/sum.ts';
 import { isProved, levelsOf, trivialBounds } from '../costs/levels.ts';
 import { penaltiesIn } from '../costs/money.ts';
-import { isPreferred, scoreOf } from '../objective/objective.ts';
-import { type Searcher, type Searches, turn, type Verdict } from '../objective/sequence.ts';
+import { scoreOf } from '../objective/objective.ts';
+import { type Searcher, type Searches, turn, type Verdict, verdictOf } from '../objective/sequence.ts';
+import { isPreferredWithRestarts } from '../objective/spared-restarts.ts';
 import type { Loss, Losses } from './losses.ts';
 import { relaxedProblem } from './relaxed-request.ts';
 
@@ -192,6 +193,7 @@ export class Turns {
               broken: own.broken,
               relaxed: losses.named(own.broken),
               missing: found.missing,
+              unspared: found.unspared,
               source,
             }
           : earlier;
@@ -211,6 +213,7 @@ export class Turns {
           best: kept.best,
           relaxed: kept.relaxed,
           missing: kept.missing,
+          unspared: kept.unspared,
         };
         const isSameScale = !kept.relaxed?.crossings.length || kept.broken.length === relaxedIds.length;
         if (wins && !isOpen && isSameScale) return result;
@@ -229,7 +232,11 @@ export class Turns {
     const { losses } = this;
     const order = byLevels(losses.levelsOf(loss), losses.levelsOf({ schedule: best, broken }));
     if (order !== 0) return order < 0;
-    return !isPreferred(relaxedProblem(losses.problem, losses.named(loss.broken)), best, loss.schedule);
+    return !isPreferredWithRestarts(
+      relaxedProblem(losses.problem, losses.named(loss.broken)),
+      best,
+      loss.schedule,
+    );
   }
 
   /** A probe's plan, about whose saving no bound is known. */
@@ -269,10 +276,6 @@ function inDoubt(problem: Problem, values: readonly number[], known: readonly nu
   return trivialBounds(problem).with(0, Math.max(0, Math.min(known[0], values[0] - 1)));
 }
 
-function verdictOf({ state: _, work: __, done: ___, engineFailed: ____, ...verdict }: StepResult): Verdict {
-  return verdict;
-}
-
 /** Remembers the result for the last argument. */
 function lastOf<Argument, Result>(compute: (argument: Argument) => Result): (argument: Argument) => Result {
   let last: [Argument, Result] | undefined;
@@ -293,6 +296,7 @@ function withoutSavings(problem: Problem, ignoresLimits = false): Problem {
     communication: undefined,
     preferences: undefined,
     restricted: undefined,
+    restarts: undefined,
     from: undefined,
     gap: undefined,
   };

@@ -12,7 +12,7 @@ import type { StepResult, Strategy } from '../core/strategy.ts';
 import { sum } from '../core/sum.ts';
 import { levelsOf } from '../costs/levels.ts';
 import { scoreOf } from '../objective/objective.ts';
-import { inSequence, type Searches, type Turn, turn } from '../objective/sequence.ts';
+import { inSequence, nextPause, type Searches, type Turn, turn } from '../objective/sequence.ts';
 import { isWithinGap } from '../objective/within-gap.ts';
 import { estimator } from './type-estimate.ts';
 
@@ -147,13 +147,6 @@ function* choices(problem: Problem, limit: TypeLimit, first: Types, used: Types)
     all.sort((a, b) => a.estimate - b.estimate);
   }
   return [...new Set([all[0], usual, ...all])];
-}
-
-/** The next amount of work, in a doubling series, at which a search is looked at. */
-function nextPause(first: number, spent: number): number {
-  let pause = first;
-  while (pause <= spent) pause *= 2;
-  return pause;
 }
 
 function limited({ binding }: StepResult): Pick<StepResult, 'binding'> {

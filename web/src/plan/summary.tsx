@@ -6,7 +6,7 @@ import { isAboutSlowCalls } from '../../../src/model/suggested-price.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import { sentence } from '../../../src/model/values/prose.ts';
 import { crossings, policyAim, roundTripText } from '../../../src/planning/report/calls.ts';
-import { downtimeText } from '../../../src/planning/report/downtime.ts';
+import { downtimeText, sparedRestartsText } from '../../../src/planning/report/downtime.ts';
 import { findingsOf, type RiskEntry, riskEntries } from '../../../src/planning/report/findings.ts';
 import type { Report, Risk, Step } from '../../../src/planning/report/format.ts';
 import { latencyObstacles, latencyRemedies } from '../../../src/planning/report/keep-latency.ts';
@@ -218,6 +218,7 @@ function Figures({ report, isOutdated }: Pick<SummaryProps, 'isOutdated'> & { re
           {atStake && `. The best plan is ${atStake}`}
           {gatheringCaveat(plan)}
           {idleCondition(plan, report.reader)}
+          {sparedRestartsText(plan)}
         </Stat>
       )}
       <Stat label="Nodes" value={change(cluster, ({ nodes }) => number(nodes))}>
