@@ -78,6 +78,12 @@ export const FINDINGS = {
     rank: 'mistake',
     traits: ['own-message'],
   },
+  'unknown-topology-key': {
+    meaning: 'A required affinity or spread has a topology key that no node and no pool has.',
+    concerns: 'input',
+    rank: 'mistake',
+    traits: ['own-message'],
+  },
   'tiny-request': {
     meaning: 'A workload requests only a few bytes. A suffix such as `Mi` may be missing.',
     concerns: 'input',

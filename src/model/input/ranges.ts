@@ -6,6 +6,7 @@ import { isCatalog, withOpenable } from '../options/openable.ts';
 import { withoutPlaceholders } from '../options/placeholders.ts';
 import { preferenceScale } from '../options/preference-scale.ts';
 import { type Options, type ResolvedOptions, resolveOptions } from '../options.ts';
+import { withPlaceLabels } from '../places/place-labels.ts';
 import { commitmentScale, commitmentsOf } from '../problem/commitments.ts';
 import { requestUnits } from '../problem/request-units.ts';
 import { startOf } from '../problem/start.ts';
@@ -133,7 +134,7 @@ export function moneyRange(
       prices.push(money(pricePerHour) * BigInt(Math.min(count, maxMoves)));
   const start =
     repair && toRepair
-      ? startOf(withoutPlaceholders(toRepair, resolved.ignorePriorityBelow), resolved)
+      ? startOf(withPlaceLabels(withoutPlaceholders(toRepair, resolved.ignorePriorityBelow)), resolved)
       : undefined;
   const demands = (drain?.nodes.length ?? 0) + (start?.broken ?? 0);
   const preferences = preferenceScale(opened, resolved);

@@ -2,6 +2,7 @@ import { contradicts, GOALS, type Goal, goalOf, isStated } from '../options/goal
 import { type Evacuate, evacuatedNodes, isSelected, selectedKeys } from '../options/node-choice.ts';
 import { isInPool } from '../options/pools.ts';
 import type { Options } from '../options.ts';
+import { placeLabeller } from '../places/place-labels.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { type ErrorList, show } from '../values/error-list.ts';
 import { allocatableOf, field, isWhole, nodesOf, requestsOf, text, workloadsOf } from './readable.ts';
@@ -143,12 +144,17 @@ export function tooSmallPools(
   { pools = [], openable = [] }: Options,
   errors: ErrorList,
   snapshot: unknown,
+  readable: Snapshot,
 ): void {
-  const nodes = nodesOf(snapshot);
-  if (!isWhole(snapshot, 'nodes', nodes)) return;
+  const given = nodesOf(snapshot);
+  if (pools.length === 0 || !isWhole(snapshot, 'nodes', given)) return;
+  const labelled = placeLabeller(readable);
+  const valid = new Map(readable.nodes.map((node) => [node.name, labelled(node)]));
+  const nodes = given.map((node) => valid.get(`${text(node, 'name')}`) ?? node);
+  const offered = openable.map((pool) => labelled({ ...pool, name: '' }));
   for (const [i, { selector, minimum }] of pools.entries()) {
     const has = (node: unknown) => isInPool(selector, { labels: labelsOf(node) });
-    const opened = openable.filter(has).reduce((sum, { count }) => sum + count, 0);
+    const opened = offered.filter(has).reduce((sum, { count }) => sum + count, 0);
     const most = nodes.filter(has).length + opened;
     if (most >= minimum) continue;
     if (most === 0)

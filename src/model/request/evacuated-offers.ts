@@ -1,6 +1,7 @@
 import { Evacuate, isSelected, PLACE_KEYS, selectableNodes, selectedKeys } from '../options/node-choice.ts';
 import { Openable } from '../options/openable.ts';
 import type { Options } from '../options.ts';
+import { placeLabeller } from '../places/place-labels.ts';
 import { placesOf } from '../places/tree.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 
@@ -18,7 +19,9 @@ export function withoutEvacuatedOffers(snapshot: Snapshot, options: Options): Op
   const pools = isOfPlaces ? Openable.safeParse(options.openable).data : undefined;
   if (!evacuate || !pools) return options;
   // No node's name has a slash, so these stand-ins hide none.
-  const standIns = pools.map((pool) => ({ ...pool, name: `/${pool.name}`, billedWhenEmpty: false }));
+  const standIns = pools
+    .map((pool) => ({ ...pool, name: `/${pool.name}`, billedWhenEmpty: false }))
+    .map(placeLabeller(snapshot));
   const nodes = selectableNodes(snapshot, evacuate);
   const left = new Set(nodes.filter((node) => isLeft(evacuate, node)).map(({ location }) => location));
   const places = placesOf({ ...snapshot, nodes: [...snapshot.nodes, ...standIns] });

@@ -1,6 +1,8 @@
 /** Finds the workloads for which a forced goal leaves no second place. That follows from the request, and needs no search. */
+
 import { givingWay, keptLevels, type SpreadException, type SpreadLevel } from '../options/spread-level.ts';
 import type { Options } from '../options.ts';
+import { withPlaceLabels } from '../places/place-labels.ts';
 import { domainsOfNodes } from '../places/tree.ts';
 import { judged, refusing } from '../problem/repair.ts';
 import { isLocalBorder, withoutSomeBorders } from '../scheduling/borders.ts';
@@ -30,7 +32,7 @@ export function unavoidableExceptions(
   options: Pick<Options, 'keepSpread' | 'spreadLevel' | 'spreadExceptions' | 'exclude' | 'repair'>,
   { drained, blocked, moved }: ForcedGoal,
 ): SpreadException[] {
-  const { nodes } = cluster;
+  const { nodes } = withPlaceLabels(cluster);
   const facts = nodes.map(judged);
   const indexOf = new Map(nodes.map(({ name }, n) => [name, n]));
   const closed = new Set([...drained, ...(blocked ?? []), ...(options.exclude?.nodes ?? [])]);

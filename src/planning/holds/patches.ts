@@ -1,7 +1,8 @@
 /** The node affinities that carry out a plan's `holds`. */
 
 import { yamlText } from '../../input/yaml.ts';
-import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { targetNodes } from '../../model/options/in-force.ts';
+import { withOpenable } from '../../model/options/openable.ts';
 import { isHeld } from '../../model/scheduling/holds.ts';
 import { sortedRecord } from '../../model/snapshot/placement.ts';
 import { refKey } from '../../model/snapshot.ts';
@@ -25,8 +26,9 @@ export function holdPatches({ request: { snapshot }, plan }: Solved): HoldPatche
   const { templates, sites } = holding ?? assumedFacts(snapshot);
   const labels = new Map(sites.flatMap((site) => site.nodes.map((node) => [node, site.labels])));
   const used = new Set([...snapshot.nodes.map(({ name }) => name), ...targetNodes(plan)]);
+  // A patch goes to a real cluster, so it selects only by stated labels.
   const termsOf = locationTerms(
-    inForce(snapshot, plan.options, targetNodes(plan))
+    withOpenable(snapshot, plan.options.openable, targetNodes(plan))
       .nodes.filter(({ name }) => used.has(name))
       .map((node) => ({ ...node, labels: { ...node.labels, ...labels.get(node.name) } })),
   );

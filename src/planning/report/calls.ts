@@ -28,7 +28,8 @@ export function crossings({ network }: Plan): { areas: string; percent: string }
   const { crossRegionPercent: regions, crossZonePercent: zones, crossLocationPercent } = network ?? {};
   return Object.entries({
     regions,
-    zones,
+    // Where each region has one zone, the share would stand twice.
+    zones: zones?.before === regions?.before && zones?.after === regions?.after ? undefined : zones,
     locations: regions || zones ? undefined : crossLocationPercent,
   }).flatMap(([areas, share]) =>
     share

@@ -3,7 +3,7 @@ import type { Move, PlanClaim } from '../../../src/model/plan.ts';
 import { parseQuantity, unitsOf } from '../../../src/model/quantity.ts';
 import { variantOf, variantText } from '../../../src/model/replicas/variants.ts';
 import type { Volume } from '../../../src/model/snapshot/volumes.ts';
-import type { Snapshot, Workload } from '../../../src/model/snapshot.ts';
+import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import type { Demands } from './neighbours.ts';
 
 /**
@@ -200,5 +200,14 @@ export function newNodes({ openable = [] }: ResolvedOptions): Snapshot['nodes'] 
 
 /** The snapshot with these. */
 export function opened(snapshot: Snapshot, options: ResolvedOptions): Snapshot {
-  return { ...snapshot, nodes: [...snapshot.nodes, ...newNodes(options)] };
+  const nodes = [...snapshot.nodes, ...newNodes(options)];
+  return { ...snapshot, nodes: snapshot.defaults ? nodes : nodes.map(withZoneLabel) };
+}
+
+/** In a hand-written snapshot, a stated location is the zone of a node without the label. */
+export function withZoneLabel(node: Node): Node {
+  const { name, location = name, labels } = node;
+  return location === name
+    ? node
+    : { ...node, labels: { 'topology.kubernetes.io/zone': location, ...labels } };
 }

@@ -16,6 +16,7 @@ import { withNodeRules } from '../../generate/node-rules.ts';
 import { withPodRules } from '../../generate/pod-rules.ts';
 import { random } from '../../generate/random.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
+import { withZoneLabel } from '../../suites/second-replay/copies.ts';
 import { constraintsOf, place, required } from '../../suites/second-replay/neighbours.ts';
 import { collide, isSelected, isTolerated } from '../../suites/second-replay/selection.ts';
 import { respelled } from './respelled.ts';
@@ -275,7 +276,7 @@ test('groups, names, closed nodes and latencies match the snapshot', () => {
     }
     const latency = latencyTable(snapshot);
     const locations = [...new Set(snapshot.nodes.map(locationOf))].sort(byName);
-    for (const node of snapshot.nodes) {
+    for (const node of snapshot.nodes.map(withZoneLabel)) {
       const n = problem.nodeNames.indexOf(node.name);
       expect(locations[problem.location[n]]).toBe(locationOf(node));
       const takes =
