@@ -15,6 +15,7 @@ import { latePlaces } from './late-places.ts';
 import { replay } from './replay.ts';
 import { spareNodes } from './reserve-scenarios.ts';
 import { type Binding, SimulatedScheduler } from './simulated-scheduler.ts';
+import { spotPlaces } from './spot-places.ts';
 import type { StartedCosts } from './started-calls.ts';
 import { hostedInTheEnd } from './unmet.ts';
 import { NOWHERE, withPending } from './would-fit.ts';
@@ -90,6 +91,7 @@ export function room(context: CheckContext): Violation[] {
   const refused = Map.groupBy(refusedPlaces(context, places), subjectOf);
   return [
     ...split,
+    ...spotPlaces(context).map(({ subject, pods, message }) => violation(subject, pods, message)),
     ...(given ? latePlaces(given.snapshot, context) : []).map((subject) =>
       violation(subject, 1, `the places of pending pods break the latency limit of ${subject}`),
     ),

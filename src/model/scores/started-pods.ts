@@ -3,7 +3,9 @@
 import { applyPlan } from '../apply-plan.ts';
 import { withPlacedPods } from '../plan/with-places.ts';
 import type { PlanClaim } from '../plan.ts';
-import type { Snapshot, Workload } from '../snapshot.ts';
+import { spotLimitsOfPlaces } from '../replicas/spot-places.ts';
+import { countsOf } from '../snapshot/placement.ts';
+import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 import type { Subject } from './trials.ts';
 
 /** @returns undefined if the plan places no pending replica, or does not fit the snapshot */
@@ -11,9 +13,26 @@ export function withStartedPods(
   given: Snapshot,
   plan: Pick<PlanClaim, 'slots' | 'room'>,
 ): { snapshot: Snapshot; subjects: Subject[] } | undefined {
-  const { snapshot, started } = withPlacedPods({ ...given, workloads: workloadsAfter(given, plan) }, plan);
+  const workloads = workloadsAfter(given, plan).map(underSpotOfPlaces(given));
+  const { snapshot, started } = withPlacedPods({ ...given, workloads }, plan);
   const subjects = started.map(({ node, ...pod }) => ({ ...pod, from: node, to: node }));
   return subjects.length > 0 ? { snapshot, subjects } : undefined;
+}
+
+/** Trial moves stand for other places, so in a hand-written snapshot they get the limit that places have. */
+function underSpotOfPlaces(given: Snapshot): (workload: Workload) => Workload {
+  if (given.defaults) return (workload) => workload;
+  const limits = spotLimitsOfPlaces(given);
+  const failed = given.nodes.filter(({ capacityType, ready }) => capacityType === 'spot' && ready === false);
+  return (workload) => {
+    const most = limits.get(workloadKey(workload));
+    if (most === undefined) return { ...workload, spot: {} };
+    if (!workload.spot) return workload;
+    // The rule for moves also counts the lost replicas of failed nodes.
+    const counts = countsOf(workload);
+    const maxShare = failed.reduce((sum, { name }) => sum + (counts.get(name) ?? 0), most);
+    return { ...workload, spot: { maxShare } };
+  };
 }
 
 function workloadsAfter(snapshot: Snapshot, plan: Pick<PlanClaim, 'slots'>): Workload[] {

@@ -10,6 +10,7 @@ import type { PendingPods } from '../../model/problem/room-form.ts';
 import { readableUnits } from '../../model/quantity.ts';
 import { gapOf } from '../../model/score.ts';
 import type { BeforeAndAfter } from '../../model/snapshot/bill.ts';
+import { counted } from '../../model/values/counted.ts';
 import { EMPTY_SCHEDULE } from '../core/schedule.ts';
 import { costAfter } from '../costs/calls.ts';
 import { moneyText, moneyUnits } from '../costs/money.ts';
@@ -30,11 +31,18 @@ export function planRoom(placed: Placed): PlanRoom {
     })),
     unplaced: room.pending.flatMap((pod) => {
       const pods = pod.count - (byPod.get(pod)?.length ?? 0);
-      return pods > 0
-        ? [{ ...nameOf(pod), pods, ...reasonOf(placed, pod, (one) => byPod.get(one)?.length ?? 0) }]
-        : [];
+      if (pods <= 0) return [];
+      const { message, ...reason } = reasonOf(placed, pod, (one) => byPod.get(one)?.length ?? 0);
+      return [{ ...nameOf(pod), pods, ...reason, message: message + spotLimitText(pod) }];
     }),
   };
+}
+
+/** Idle spot nodes beside a pod without a place need an explanation. */
+function spotLimitText({ avoidsSpot, filters }: PendingPods): string {
+  const share = filters.find((filter) => filter.kind === 'spot-share');
+  if (share) return `; at most ${counted(share.most, 'replicas')} may run on spot nodes`;
+  return avoidsSpot ? '; it may not run on spot nodes' : '';
 }
 
 function reasonOf(

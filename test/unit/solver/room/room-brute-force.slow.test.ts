@@ -5,6 +5,7 @@ import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { random } from '../../../generate/random.ts';
 import { roomRequest } from '../../../generate/room.ts';
 import { reachable } from '../brute-force.ts';
 import { planOf } from '../planned.ts';
@@ -77,6 +78,25 @@ test('makeRoom finds the best places with the fewest moves, and never claims a f
   expect(seen.missed).toEqual([]);
   expect(seen.moved).toBeGreaterThan(SEEDS / 5);
   expect(seen.proved).toBeGreaterThan(SEEDS * 0.7);
+});
+
+test('with spot nodes, makeRoom never claims a false proof', { timeout: 1_800_000 }, async () => {
+  for (let seed = 0; seed < SEEDS; seed += 2) {
+    const { snapshot: plain, options } = roomRequest(seed);
+    const draw = random(seed);
+    const snapshot: Snapshot = {
+      nodes: plain.nodes.map((node) => (draw.chance(0.5) ? { ...node, capacityType: 'spot' } : node)),
+      workloads: plain.workloads.map((workload) => ({
+        ...workload,
+        ...(workload.name === 'w0' && { pending: 1 }),
+        ...draw.pick([{}, { spot: {} }, { spot: { maxShare: 1 } }, { spot: { maxShare: '50%' } }]),
+      })),
+    };
+    const plan = await planOf(snapshot, { ...options, makeRoom: true });
+    const rank = rankOf(snapshot, plan.room?.places ?? [], plan.objective.moves);
+    if (plan.status === 'optimal')
+      expect(rank, `seed ${seed}`).toBe(bestRank(snapshot, { ...options, makeRoom: true }));
+  }
 });
 
 test('with devices, the price is the lowest of any plan', {
