@@ -142,7 +142,8 @@ export class WhatIf {
       warnings: boundedWarnings([...own, ...warnings]),
       alternatives: { ...alternatives, whatIf, ...this.#holding(cluster.snapshot, stalls) },
     };
-    return { ...cluster, snapshot: withFacts(snapshot, { whatIf: true }) };
+    const refusesPods = whatIf.workloads.some(({ refused }) => refused > 0);
+    return { ...cluster, snapshot: withFacts(snapshot, { whatIf: true, refusesPods }) };
   }
 
   /** With `holdLocations`: adds the templates of the Deployments whose pods are all new. */

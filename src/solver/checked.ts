@@ -12,10 +12,12 @@ import type { ForRun } from '../model/options/for-run.ts';
 import { isRoomAfterForcedGoal } from '../model/options/goals.ts';
 import { inForceWithCalls, targetNodes } from '../model/options/in-force.ts';
 import type { ResolvedOptions } from '../model/options.ts';
+import { goalMet } from '../model/plan/goal-met.ts';
 import { highestBill } from '../model/plan/spares.ts';
 import type { Plan, Warning } from '../model/plan.ts';
 import { safeguardWarnings } from '../model/request/safeguard-warnings.ts';
 import { unpricedNodes } from '../model/snapshot/placement.ts';
+import { carriedFacts } from '../model/snapshot/with-facts.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { withPriceAdvice } from '../model/suggested-price.ts';
 import type { Violation } from '../model/violation.ts';
@@ -166,7 +168,8 @@ function emptyPlan(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, re
     resolved.makeRoom ? { ...outcome, stoppedBy: 'strategy-end' } : outcome,
     false,
   );
-  return { ...toPlan(problem, canonical, resolved, staying, warnings, identity), rules: plan.rules };
+  const empty = toPlan(problem, canonical, resolved, staying, warnings, identity);
+  return { ...empty, rules: plan.rules, ...carriedFacts(canonical) };
 }
 
 /**
@@ -186,6 +189,7 @@ function withCheckerFindings(
   const unpriced = unpricedNodes(snapshot);
   const billed = { ...plan, bill: { ...plan.bill, whole: bill.whole } };
   const highest = highestBill(billed);
+  const isMet = goalMet(plan);
   return withPriceAdvice(snapshot, {
     ...billed,
     ...(highest && { highestBill: highest }),
@@ -203,6 +207,7 @@ function withCheckerFindings(
     ...(holds && { holds }),
     ...(plan.unreached && { unreached: withReasons(snapshot, options, plan, plan.unreached) }),
     ...(wouldFit && { wouldFit }),
+    ...(isMet !== undefined && { goalMet: isMet }),
   });
 }
 

@@ -44,6 +44,7 @@ export function factsCopy(rename: Rename, workload: Copy<string>): Copy<Facts> {
     partialDump: same,
     rightSized: same,
     whatIf: same,
+    refusesPods: same,
     growthPercent: same,
     growth: fields<{ grown: number; capped: number }>({ grown: same, capped: same }),
     routing: fields<RoutingFacts>({

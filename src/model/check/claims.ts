@@ -1,4 +1,5 @@
 import { goalOf } from '../options/goals.ts';
+import { goalMet } from '../plan/goal-met.ts';
 import type { PlanClaim } from '../plan.ts';
 import { gapOf, parseAmount } from '../score.ts';
 import type { Bill, WholeBill } from '../snapshot/bill.ts';
@@ -33,6 +34,7 @@ export function claims({
   network,
   holds,
   snapshotDigest,
+  room,
 }: CheckContext): Violation[] {
   const blocks: Difference[] = [
     ...(plan.options === undefined ? [] : differences(plan.options, options, ['options'])),
@@ -58,6 +60,7 @@ export function claims({
           missingFrom(options.target, recomputed().placement),
           ['unreached'],
         )),
+    ...goalDifferences({ plan, options, recomputed, room }),
     ...(plan.objective === undefined ? [] : objectiveDifferences(plan.objective, recomputed().objective)),
     ...statusDifferences(plan, goalOf(options) === 'network', recomputed),
     ...(plan.snapshotDigest === undefined || snapshotDigest === undefined
@@ -76,12 +79,35 @@ export function claims({
   return violations;
 }
 
+/** A plan that lists no places has none for the pods that need room. */
+function goalDifferences({
+  plan,
+  options,
+  recomputed,
+  room,
+}: Pick<CheckContext, 'plan' | 'options' | 'recomputed' | 'room'>): Difference[] {
+  if (plan.goalMet === undefined) return [];
+  const { unmet, placement } = recomputed();
+  const expected = goalMet({
+    options,
+    violations: plan.violations,
+    unmet,
+    unreached: options.target && missingFrom(options.target, placement),
+    room: plan.room ?? { unplaced: room?.demand ?? [] },
+    facts: room?.snapshot.facts,
+  });
+  return differences(plan.goalMet, expected, ['goalMet']);
+}
+
 function networkDifferences({
   plan,
   network,
   holds,
 }: Pick<CheckContext, 'plan' | 'network' | 'holds'>): Difference[] {
-  const found = plan.network ? differences(plan.network, network?.() ?? {}, ['network']) : [];
+  const { crossZonePercent, ...others } = (plan.network && network?.()) ?? {};
+  // Up to 0.19, a plan stated that share only if the nodes had zone labels.
+  const expected = plan.network?.crossZonePercent ? { ...others, crossZonePercent } : others;
+  const found = plan.network ? differences(plan.network, expected, ['network']) : [];
   return [
     // A plan with several regions lists its places. Without that list, it took its regions from its release's rules.
     ...found.filter(({ pointer }) => plan.places || !pointer.startsWith('/network/crossRegionPercent')),

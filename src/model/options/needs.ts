@@ -29,7 +29,7 @@ const NEEDS = {
   rightSize: ({ alternatives }) =>
     !alternatives?.rightSizing &&
     (isConverted({ alternatives })
-      ? 'no usage shows a request that can be lowered'
+      ? 'no recommendation lowers a request. Recommendations come from a VPA, a KRR scan or a week of usage from Prometheus, and never from a sample such as kubectl top'
       : 'it needs a dump or a cluster with usage'),
   localRouting: ({ isPatched }) =>
     !isPatched && 'no patch of a Service is known to lower the charges for calls',

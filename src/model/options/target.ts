@@ -4,6 +4,8 @@ import { byName, sortedRecord } from '../snapshot/placement.ts';
 import { refKey } from '../snapshot.ts';
 import { NodeName, WorkloadRef } from '../values/names.ts';
 
+const EXAMPLE = { workload: 'web', nodes: { 'node-1': 2, 'node-2': 1 } };
+
 const WorkloadTarget = z
   .strictObject({
     workload: WorkloadRef.describe(
@@ -14,11 +16,12 @@ const WorkloadTarget = z
       .meta({ maxProperties: LIMITS.nodes })
       .describe('Replica count per node. The counts must add up to the replicas of the workload.'),
   })
-  .meta({ id: 'WorkloadTarget' });
+  .meta({ id: 'WorkloadTarget', examples: [EXAMPLE] });
 
 /** The desired final placement, in the form of a plan's `placement`. */
 export const Target = z.array(WorkloadTarget).meta({
   maxItems: LIMITS.workloads,
+  examples: [[EXAMPLE]],
   description:
     'The placement for the strategy `target`, in the format of `placement`. Unlisted workloads stay. Blocked moves are listed in `unreached`.',
 });

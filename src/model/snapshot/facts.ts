@@ -110,6 +110,9 @@ export const CARRIED_FACTS = {
   partialDump: Flag.describe('Whether the dump seems to lack objects.'),
   rightSized: Flag.describe('Whether requests are lower than in the cluster.'),
   whatIf: Flag.describe('Whether pending pods come from manifests that the cluster lacks.'),
+  refusesPods: Flag.describe(
+    'Whether the cluster would refuse some pods of those manifests, whatever its room.',
+  ),
 };
 
 export const GrowthPercent = z

@@ -3,7 +3,7 @@
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
 import { plain, someOf } from '../../model/values/prose.ts';
-import { type Obstacle, obstaclesOf, undrainedNodes } from '../drain/obstacles.ts';
+import { type Obstacle, obstaclesOf } from '../drain/obstacles.ts';
 import type { Solved } from '../solve-request.ts';
 import { cutOffText, downtimeText } from './downtime.ts';
 import type { Report, Risk } from './format.ts';
@@ -12,7 +12,7 @@ import { type Reader, settingNames } from './setting-names.ts';
 /** Something that keeps a named node in use. */
 export interface DrainObstacle extends Omit<Obstacle, 'reason'>, Pick<Risk, 'reason' | 'message'> {}
 
-/** Undefined where the saving is the news. */
+/** For a plan that empties the nodes. Undefined where the saving is the news. */
 export function drainHeadline({
   plan,
   warnings,
@@ -20,11 +20,9 @@ export function drainHeadline({
   readonly plan: Plan;
   readonly warnings?: Report['warnings'];
 }): string | undefined {
-  const { options, objective, unmet = [], violations = [] } = plan;
+  const { options, objective, violations = [] } = plan;
   const named = (nodes: readonly string[]): string => someOf(nodes.map(plain), 40);
-  const left = unmet.reduce((sum, { rule, excess }) => (rule === 'drain' ? sum + Number(excess) : sum), 0);
   if (violations.length > 0) return undefined;
-  if (left > 0) return `Cannot drain ${named(undrainedNodes(plan))}: ${counted(left, 'pods')} would stay`;
   const cutOff = cutOffText(plan.warnings);
   if (!options.evacuate && !cutOff) return undefined;
   const how =

@@ -3,9 +3,11 @@
 import { formatMoney, signedMoney } from '../../model/decimal.ts';
 import { isFinding } from '../../model/findings/lookup.ts';
 import { priceLevel } from '../../model/options/objective.ts';
+import { goalMet } from '../../model/plan/goal-met.ts';
 import { rentedSpares } from '../../model/plan/spares.ts';
 import { counted } from '../../model/values/counted.ts';
 import { plain, someOf } from '../../model/values/prose.ts';
+import { undrainedNodes } from '../drain/obstacles.ts';
 import { policyAim } from './calls.ts';
 import { downtimeText } from './downtime.ts';
 import { drainHeadline } from './drain.ts';
@@ -38,9 +40,25 @@ type Figures = Pick<
 const LARGE_GAP = 0.05;
 
 export function headlineOf(figures: Figures): string {
-  return (
-    roomHeadline(figures) ?? drainHeadline(figures) ?? rebalanceHeadline(figures) ?? savingHeadline(figures)
-  );
+  return goalHeadline(figures) ?? rebalanceHeadline(figures) ?? savingHeadline(figures);
+}
+
+/** Undefined where the saving is the news. A demand that is not met always comes first. */
+export function goalHeadline(figures: Figures): string | undefined {
+  const { plan } = figures;
+  const isShort = goalMet(plan) === false && !plan.options.makeRoom && !plan.violations?.length;
+  return isShort ? shortfallHeadline(plan) : (roomHeadline(figures) ?? drainHeadline(figures));
+}
+
+function shortfallHeadline(plan: Figures['plan']): string {
+  const { unmet = [], unreached = [] } = plan;
+  const staying = unmet.reduce((sum, { rule, excess }) => (rule === 'drain' ? sum + Number(excess) : sum), 0);
+  if (staying > 0)
+    return `Cannot drain ${someOf(undrainedNodes(plan).map(plain), 40)}: ${counted(staying, 'pods')} would stay`;
+  if (unmet.length > 0)
+    return `Cannot repair everything: ${unmet[0].message}${unmet.length > 1 ? ` (and ${unmet.length - 1} more)` : ''}`;
+  const left = unreached.reduce((sum, { replicas }) => sum + replicas, 0);
+  return `Cannot reach the target placement: ${counted(left, 'pods')} would not move`;
 }
 
 function savingHeadline(figures: Figures): string {
@@ -114,6 +132,7 @@ function outlook({ steps, currency, isEstimated }: Figures): string {
 
 const KEEPERS: Partial<Record<string, string>> = {
   pin: 'pods that cannot move keep',
+  excluded: 'pods that the settings exclude keep',
   minimum: 'node group minimums keep',
   'no-price': 'there is no price for',
   commitment: 'commitments already pay for',

@@ -3,11 +3,14 @@
 import type { ResolvedOptions } from '../../model/options.ts';
 import { workloadsWarning } from '../../model/plan/plan-causes.ts';
 import type { Warning } from '../../model/plan.ts';
-import type { Schedule } from '../../model/problem.ts';
+import type { PendingPods } from '../../model/problem/room-form.ts';
+import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toProblem } from '../../model/to-problem.ts';
 import { counted } from '../../model/values/counted.ts';
+import { EMPTY_SCHEDULE } from '../core/schedule.ts';
 import type { Placed } from '../make-room/complete.ts';
+import { type EndState, endStateOf } from '../objective/end-state.ts';
 import { keepsRoom } from '../room/keep-room.ts';
 import { losingRoom } from '../room/waiting-pods.ts';
 
@@ -63,8 +66,21 @@ export function takenRoom(
   if (!keepsRoom(problem)) return [];
   const { latency: _, ...room } = problem.room;
   const pods = losingRoom({ ...problem, room }, schedule, staying);
+  return takenRoomWarnings(pods, 'To keep it, do not turn keepRoom off (--ignore-pending).');
+}
+
+/** For a drain, a repair or a target, which go before the places that `keepRoom` holds. */
+export function roomGivenUp(problem: Problem, { schedule, places }: EndState): Warning[] {
+  if (!keepsRoom(problem) || problem.room.isBinding || schedule.length === 0) return [];
+  const after = Map.groupBy(places, ({ pod }) => pod.name);
+  const today = endStateOf(problem, EMPTY_SCHEDULE).places.map(({ pod }) => pod);
+  const lost = today.filter(({ name }) => !after.get(name)?.pop());
+  return takenRoomWarnings(lost, 'A drain, a repair or a target goes before that room.');
+}
+
+function takenRoomWarnings(pods: readonly PendingPods[], advice: string): Warning[] {
   if (pods.length === 0) return [];
   const workloads = [...new Set(pods.map(({ name }) => name))].sort();
-  const message = `The plan takes the room of ${counted(pods.length, 'pending pods')}, of ${named(workloads)}. To keep it, do not turn keepRoom off (--ignore-pending).`;
+  const message = `The plan takes the room of ${counted(pods.length, 'pending pods')}, of ${named(workloads)}. ${advice}`;
   return [{ code: 'conversion', cause: 'takes-room', subject: 'keepRoom', workloads, message }];
 }

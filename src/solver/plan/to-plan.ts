@@ -30,7 +30,7 @@ import { inheritedBreaches } from './inherited.ts';
 import { finalPlacement, openedNodes, returnableNodes } from './placement.ts';
 import { planReserve } from './reserve.ts';
 import { planRoom, roomLevels, startedCalls } from './room.ts';
-import { gatheredWarnings, lateWarnings, takenRoom } from './room-warnings.ts';
+import { gatheredWarnings, lateWarnings, roomGivenUp, takenRoom } from './room-warnings.ts';
 import { savingCurvePoints } from './saving-curve.ts';
 import { replay } from './slots.ts';
 import { sparedRestartsField } from './spared-restarts.ts';
@@ -136,6 +136,7 @@ export function toPlan(
       ...lateWarnings(placed?.late),
       ...gatheredWarnings(placed?.layout),
       ...takenRoom(given, listed, schedule, staying),
+      ...(placed ? roomGivenUp(problem, placed.end) : []),
     ],
     ...(given.assumptions && { assumptions: given.assumptions }),
     ...(options.savingCurve &&

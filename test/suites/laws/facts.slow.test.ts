@@ -57,7 +57,7 @@ const OF_REQUESTS: Facts[] = [
     },
   },
   { rightSized: true },
-  { whatIf: true },
+  { whatIf: true, refusesPods: true },
   { partlyCalled: ['shop/api'] },
   {
     routingPatches: [

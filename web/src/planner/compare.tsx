@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { goalMet } from '../../../src/model/plan/goal-met.ts';
 import { milliseconds } from '../../../src/model/plan/network.ts';
 import { nodesToRemove } from '../../../src/model/plan/removable.ts';
 import { someOf } from '../../../src/model/values/prose.ts';
@@ -28,18 +29,10 @@ function changedNodes({ report: { plan } }: Run, { report: { plan: shown } }: Ru
 }
 
 /** Such a plan is cheaper than one that does what was asked. */
-function shortfall({
-  violations = [],
-  unmet = [],
-  unreached = [],
-  room,
-  options,
-}: Run['report']['plan']): string | undefined {
-  if (violations.length > 0) return 'Breaks rules';
-  if (unmet.some(({ rule }) => rule === 'reserve')) return 'Reserve unmet';
-  return unmet.length + unreached.length > 0 || (options.makeRoom && room?.unplaced.length)
-    ? 'Goal unmet'
-    : undefined;
+function shortfall(plan: Run['report']['plan']): string | undefined {
+  if (plan.violations?.length) return 'Breaks rules';
+  if (plan.unmet?.some(({ rule }) => rule === 'reserve')) return 'Reserve unmet';
+  return goalMet(plan) === false || plan.unreached?.length ? 'Goal unmet' : undefined;
 }
 
 function meanRoundTrip({ plan }: Run['report']): string | undefined {
