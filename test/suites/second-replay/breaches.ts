@@ -33,6 +33,16 @@ export type Breach = string;
 
 /** The rules that a plan breaks, according to the second replay. */
 export function breaches(given: Snapshot, options: ResolvedOptions, plan: PlanClaim): Set<Breach> {
+  const found = breachesUnder(given, options, plan);
+  if (plan.options || !options.openable || !found.values().some((each) => each.startsWith('topology-spread')))
+    return found;
+  // A pool in which a plan without options opens no node need not count as a domain of a spread.
+  const targets = plan.slots.flatMap(({ moves }) => moves.map(({ to }) => to));
+  const openable = options.openable.filter(({ name }) => targets.some((to) => to.startsWith(`${name}-new-`)));
+  return breachesUnder(given, { ...options, openable }, plan).size === 0 ? new Set() : found;
+}
+
+function breachesUnder(given: Snapshot, options: ResolvedOptions, plan: PlanClaim): Set<Breach> {
   const snapshot = opened(given, options);
   const replicas = listReplicas(snapshot);
   const deployed: Deployed = { snapshot, options, replicas, slots: replaySlots(snapshot, replicas, plan) };
