@@ -59,7 +59,8 @@ export function claimPinOf(
 ): ClaimPin | undefined {
   const claims = inventory.claimsOf(pod);
   if (!claims.every(isAllocated)) return 'resource-claims';
-  if (claims.some((claim) => inventory.isOutdated(claim))) return 'claim-changed';
+  const outdated = claims.map((claim) => inventory.outdatedPin(claim)).find(Boolean);
+  if (outdated) return outdated;
   const demands = inventory.demandsOf(pod);
   if (typeof demands === 'string') return demands;
   if (!inventory.isRepeatable(pod)) return 'claim-changed';

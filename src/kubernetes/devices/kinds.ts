@@ -53,23 +53,28 @@ export function sortIntoKinds(
   return { uniform, particular };
 }
 
-/** The attributes that differ within one node, or between all devices of a driver, such as an index or a UUID. */
+/**
+ * The attributes that differ within most nodes, or between all devices of a driver, such as an index or a UUID. A mixed
+ * node must not make a model's name look like one. A wrong answer is safe, because any other attribute splits kinds.
+ */
 function identifyingAttributes(stocks: readonly Stock[]): Set<string> {
-  const counted = (
-    some: readonly Stock[],
-    isIdentifying: (values: number, devices: number) => boolean,
-  ): string[] => {
-    const devices = some.flatMap((stock) => [...stock.devices.values()]);
-    const keys = new Set(devices.flatMap(attributesOf).map(([key]) => key));
-    const valuesOf = (key: string): Set<string> =>
-      new Set(devices.map((device) => sortedText(recordAt(device, 'attributes')[key])));
-    return [...keys].filter((key) => isIdentifying(valuesOf(key).size, devices.length)).map(wordOf);
+  const ofOneSize = stocks.filter(
+    ({ devices }) => new Set(devices.values().map(({ capacity }) => sortedText(capacity))).size === 1,
+  );
+  const ofDriver = (some: readonly Stock[]): string[] => {
+    const byNode = some.map(({ devices }) => [...devices.values()]);
+    const all = byNode.flat();
+    return [...new Set(all.flatMap(attributesOf).map(([key]) => key))].filter((key) => {
+      const valueIn = (device: JsonRecord): unknown => recordAt(device, 'attributes')[key];
+      const distinct = (devices: readonly JsonRecord[]): number =>
+        new Set(devices.map((device) => sortedText(valueIn(device)))).size;
+      const telling = byNode.filter((devices) => devices.length > 1 && devices.some(valueIn));
+      const varying = telling.filter((devices) => distinct(devices) > 1);
+      return 2 * varying.length > telling.length || (all.length > 1 && distinct(all) === all.length);
+    });
   };
-  const byDriver = [...Map.groupBy(stocks, ({ driver }) => driver).values()];
-  return new Set([
-    ...stocks.flatMap((stock) => counted([stock], (values) => values > 1)),
-    ...byDriver.flatMap((some) => counted(some, (values, devices) => values > 1 && values === devices)),
-  ]);
+  const byDriver = Map.groupBy(ofOneSize, ({ driver }) => driver);
+  return new Set(byDriver.values().flatMap(ofDriver).map(wordOf));
 }
 
 function attributesOf(device: JsonRecord): [string, unknown][] {

@@ -68,10 +68,10 @@ export function isAllocated(claim: JsonRecord | undefined): claim is JsonRecord 
 }
 
 /** The devices that a claim takes, each with the name of its request. Admin access takes none. */
-export function heldBy(claim: JsonRecord): { request: unknown; id: string }[] {
+export function heldBy(claim: JsonRecord): { request: unknown; driver: unknown; id: string }[] {
   return recordsIn(recordAt(claim, 'status', 'allocation', 'devices')['results'])
     .filter(({ adminAccess }) => !adminAccess)
-    .map(({ request, driver, pool, device }) => ({ request, id: deviceId(driver, pool, device) }));
+    .map(({ request, driver, pool, device }) => ({ request, driver, id: deviceId(driver, pool, device) }));
 }
 
 export function deviceId(driver: unknown, pool: unknown, device: unknown): string {

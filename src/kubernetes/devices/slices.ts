@@ -1,4 +1,4 @@
-/** The whole devices that ResourceSlices publish, and those that DeviceTaintRules take away. */
+/** The whole devices that ResourceSlices publish, and those that taints take away. */
 
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { isRecord } from '../../model/values/records.ts';
@@ -12,7 +12,7 @@ export interface Stock {
 }
 
 interface Pool extends Stock {
-  /** Whether all its slices are there, and have neither partitions, shareable devices, taints nor unknown fields. */
+  /** Whether all its slices are there, and have neither partitions, shareable devices nor unknown fields. */
   readonly isWhole: boolean;
 }
 
@@ -42,20 +42,45 @@ function poolOf(all: readonly JsonRecord[]): Pool[] {
     nodes.size === 1 &&
     current.length === resourceSliceCount &&
     current.every((spec) => hasOnly(spec, 'driver', 'pool', 'nodeName', 'devices')) &&
-    devices.every((device) => hasOnly(device, 'name', 'attributes', 'capacity'));
+    devices.every(
+      ({ allowMultipleAllocations = false, ...device }) =>
+        allowMultipleAllocations === false && hasOnly(device, 'name', 'attributes', 'capacity', 'taints'),
+    );
   const byId = new Map(devices.map((device) => [deviceId(driver, pool, device['name']), device]));
   return [...nodes].flatMap((node) =>
     typeof node === 'string' ? { node, driver, isWhole, devices: byId } : [],
   );
 }
 
-/** Tests a device's ID. A rule without a selector matches nothing, and a field that it leaves out matches all. */
-export function taintedBy(rules: readonly JsonRecord[]): (id: string) => boolean {
+/** The drivers that publish devices of each node, whether or not those are whole. */
+export function publishedDrivers(slices: readonly JsonRecord[]): Map<unknown, Set<unknown>> {
+  const specs = slices.map((slice) => recordAt(slice, 'spec'));
+  return new Map(
+    Array.from(
+      Map.groupBy(specs, ({ nodeName }) => nodeName),
+      ([node, own]) => [node, new Set(own.map(({ driver }) => driver))],
+    ),
+  );
+}
+
+/** A taint with the effect `None` only informs. */
+function blocks({ effect }: JsonRecord): boolean {
+  return effect !== 'None';
+}
+
+/** Tests a device's ID for a taint of its driver or of a rule. A rule without a selector matches nothing, and a field that it leaves out matches all. */
+export function taintedBy(rules: readonly JsonRecord[], stocks: readonly Stock[]): (id: string) => boolean {
+  const byDriver = new Set(
+    stocks.flatMap(({ devices }) =>
+      [...devices].flatMap(([id, { taints }]) => (recordsIn(taints).some(blocks) ? id : [])),
+    ),
+  );
   const selectors = rules.flatMap((rule) => {
     const { deviceSelector, taint } = recordAt(rule, 'spec');
-    return isRecord(deviceSelector) && recordAt(taint)['effect'] !== 'None' ? [deviceSelector] : [];
+    return isRecord(deviceSelector) && blocks(recordAt(taint)) ? [deviceSelector] : [];
   });
   return (id) => {
+    if (byDriver.has(id)) return true;
     const parts = id.split(' ');
     return selectors.some(({ driver, pool, device }) =>
       [driver, pool, device].every((wanted, i) => (wanted ?? parts[i]) === parts[i]),

@@ -23,6 +23,8 @@ export interface Sources {
   /** Names of the nodes that host a replica. */
   readonly occupied: ReadonlySet<string>;
   readonly planned?: PlannedPlaces | undefined;
+  /** Whether a check or a run reads the cluster. */
+  readonly isObserved?: boolean | undefined;
   /** Adds the devices that the pod of a template claims to its requests. */
   readonly counted: (pod: ClusterPod) => ClusterPod;
 }

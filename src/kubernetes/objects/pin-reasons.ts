@@ -126,13 +126,17 @@ const REASONS = {
     about: 'Its replacement would get another claim, or none: a template or class has changed or is gone.',
     remedy: 'restore the template or class, or roll the pods out',
   },
+  'class-edited': {
+    about: 'Its DeviceClass has been edited, and the dump does not tell whether the selectors have changed.',
+    remedy: 'export DeviceClasses with --show-managed-fields',
+  },
   'device-selector': {
     about: 'Its claim selects particular devices, so no other device is known to suit it.',
     remedy: 'select devices by their model',
   },
   'devices-uncounted': {
     about:
-      "Its node's devices are of several kinds, shared, partitioned, tainted or also offered by a device plugin.",
+      "Its device is tainted, or its node's devices are of several kinds, shared, partitioned or also offered by a device plugin.",
     remedy: 'offer whole devices of one kind on each node, through one driver',
   },
   'devices-awaited': {
@@ -227,6 +231,7 @@ export const CLAIM_PINS = [
   'resource-claims',
   'claim-unsupported',
   'claim-changed',
+  'class-edited',
   'device-selector',
   'devices-uncounted',
   'devices-awaited',

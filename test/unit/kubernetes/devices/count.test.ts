@@ -257,7 +257,6 @@ describe('a node offers', () => {
     ],
     ['with partitions', flawed({ consumesCounters: [] })],
     ['that can be shared', flawed({ allowMultipleAllocations: true })],
-    ['with taints', flawed({ taints: [{ key: 'hot', effect: 'NoSchedule' }] })],
     ['with an unknown field', flawed({ later: true })],
   ])('no devices %s', (_, n1) => {
     const objects = beside(n1, oneOnEach('n1'));
@@ -471,10 +470,14 @@ describe("a claim that may be older than its class's selectors", () => {
 
   test.each([
     ['edited later', edited(edit(4))],
-    ['edited at an unknown time', { generation: 2 }],
+    ['replaced, and then edited', { creationTimestamp: at(4), generation: 2 }],
     ['replaced', { creationTimestamp: at(4) }],
   ])('pins its pod if the class was %s', (_, metadata) => {
     expect(pinsUnder(metadata)).toEqual(['claim-changed']);
+  });
+
+  test('pins its pod apart if the dump hides when the class was edited', () => {
+    expect(pinsUnder({ generation: 2 })).toEqual(['class-edited']);
   });
 
   test('proves its kind if only other fields were edited later', () => {
