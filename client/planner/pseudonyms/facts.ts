@@ -24,6 +24,7 @@ export function factsCopy(rename: Rename, workload: Copy<string>): Copy<Facts> {
     daemons: named,
     broken: named,
     fullGroupNodes: nodes,
+    untestedDevices: nodes,
     flatRateNodes: nodes,
     guessedNodes: nodes,
     cloudNodes: nodes,

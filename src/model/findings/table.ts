@@ -126,6 +126,13 @@ export const FINDINGS = {
     rank: 'effect',
     traits: ['report-only', 'fails-requests'],
   },
+  'untested-devices': {
+    meaning:
+      'The plan removes a node with [devices that are not counted](devices.md#devices-that-are-not-counted), so Restow cannot tell whether enough remain.',
+    concerns: 'plan',
+    rank: 'effect',
+    traits: ['report-only'],
+  },
   'last-pool-node': {
     meaning: 'A node group loses its last node.',
     concerns: 'plan',
@@ -971,7 +978,7 @@ export const FINDINGS = {
   },
   'device-claims': {
     meaning:
-      'Pods on this instance type claim devices that Restow cannot count. Whether a rollout or a lost node would find a free one is unknown. A node named here stays as a spare.',
+      'Pods on this instance type claim devices, and Restow cannot count all claims or devices there. Whether a rollout or a lost node would find a free one is unknown. A node named here stays as a spare.',
     concerns: 'objects',
     rank: 'note',
     traits: ['of-dump', 'future-pods'],

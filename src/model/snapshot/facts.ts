@@ -142,6 +142,9 @@ export const Facts = z
     daemons: listOf(NamedNodes).describe('The DaemonSets that run only on some nodes.'),
     broken: listOf(NamedNodes).describe('The nodes that are closed because they look broken, by sign.'),
     fullGroupNodes: Nodes.optional().describe('Nodes whose group an autoscaler shrinks, but cannot enlarge.'),
+    untestedDevices: Nodes.optional().describe(
+      'Nodes whose devices are not counted, or may be room for pods whose claims are not.',
+    ),
     flatRateNodes: Nodes.optional().describe('Nodes whose price is estimated from their size alone.'),
     guessedNodes: Nodes.optional().describe('Nodes of other providers whose price is not stated.'),
     cloudNodes: Nodes.optional().describe('Beside those, the nodes of the large clouds.'),

@@ -23,8 +23,20 @@ export function removerIn(snapshot: Snapshot): (node: Node) => 'karpenter' | 'cl
 export function removalWarnings(snapshot: Snapshot, plan: Plan): OwnWarning[] {
   const removed = new Set(nodesToRemove(plan));
   return removed.size > 0
-    ? [...lostDaemons(snapshot, plan, removed), ...byHand(snapshot, plan, removed)]
+    ? [
+        ...untestedDevices(snapshot, removed),
+        ...lostDaemons(snapshot, plan, removed),
+        ...byHand(snapshot, plan, removed),
+      ]
     : [];
+}
+
+function untestedDevices({ facts }: Snapshot, removed: ReadonlySet<string>): OwnWarning[] {
+  const gone = facts?.untestedDevices?.filter((name) => removed.has(name)) ?? [];
+  if (gone.length === 0) return [];
+  const subject = someOf(gone, 30);
+  const message = `Restow cannot tell whether enough devices remain without ${subject}, because it cannot count all claims and devices. A rollout or an outage may leave pods Pending.`;
+  return [{ code: 'untested-devices', subject, message }];
 }
 
 function lostDaemons(snapshot: Snapshot, plan: Plan, removed: ReadonlySet<string>): OwnWarning[] {

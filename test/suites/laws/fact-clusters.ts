@@ -1,6 +1,7 @@
 /** Dumps of 6 to 9 typed nodes, with a random choice of the features from which a conversion derives facts. */
 import type { Random } from '../../generate/random.ts';
 import { range } from '../../generate/zoned-regions.ts';
+import { model } from '../../unit/kubernetes/devices/objects.ts';
 import { controller, deployment, list, node, pod } from '../../unit/kubernetes/objects.ts';
 import { FUTURE_PODS } from './clusters.ts';
 
@@ -101,6 +102,7 @@ const FEATURES: ((draft: Draft, draw: Random) => void)[] = [
     for (const machine of machines.slice(1, 4)) label(machine, { 'k8s.ovn.org/egress-assignable': '' });
   },
   ({ objects }) => objects.push(...daemon('backup', 'n2')),
+  ({ objects }) => objects.push(...model('llm', 'n0:0')),
   ({ objects }) => objects.push(...daemon('osd', 'n1', { app: 'ceph-osd' })),
   ({ objects }) =>
     objects.push(...daemon('proxy', 'n3', {}, { ports: [{ containerPort: 80, hostPort: 80 }] })),

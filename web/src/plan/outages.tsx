@@ -80,6 +80,12 @@ export function Outages({
           ...(!today && { 'Price of the room': price }),
         }}
       />
+      {resilience.uncounted && (
+        <p class="muted">
+          This table leaves out the claims and devices that are not counted, so Restow cannot tell whether
+          enough devices remain.
+        </p>
+      )}
       {seemsSafe && (
         <p class="muted">
           Losing a single node can still leave pods Pending. This table leaves out the pods that could not run
