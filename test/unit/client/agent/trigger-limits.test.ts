@@ -1,8 +1,7 @@
-import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { statusText } from '../../../../client/agent/status.ts';
 import { TriggerLimits } from '../../../../client/agent/trigger-limits.ts';
 import { Service } from '../../../../client/claims/service.ts';
-import * as outbound from '../../../../outbound/fetch.ts';
 import { problemBody, problemResponse } from '../../../../src/api/http/problem.ts';
 import { slowZoneSnapshot } from '../../../generate/slow-zone.ts';
 
@@ -52,15 +51,15 @@ test.each([
 });
 
 test('a refusal of the limits is an error, and the observations are not sent without them', async () => {
-  onTestFinished(() => void vi.restoreAllMocks());
-  vi.spyOn(outbound, 'fetchOutside').mockImplementation(async (_, init) =>
+  const fetch = vi.fn(async (_: unknown, init?: RequestInit) =>
     JSON.parse(String(init?.body)).options
       ? problemResponse(problemBody('invalid-input', 'unknown field'))
       : Response.json({ outcome: 'kept' }),
   );
+  vi.stubGlobal('fetch', fetch);
   const service = new Service({ url: 'http://service.invalid', deployment: 'shop' }, undefined);
   await expect(service.observe([], { options: { maxMoves: 1 } })).rejects.toThrow('422: unknown field');
-  expect(outbound.fetchOutside).toHaveBeenCalledOnce();
+  expect(fetch).toHaveBeenCalledOnce();
 });
 
 test('the status names the override only while a missed target waits for a cooldown', () => {

@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { agentConfig, Config } from '../../../../client/agent/config.ts';
 import { TriggerLimits } from '../../../../client/agent/trigger-limits.ts';
 import { Service } from '../../../../client/claims/service.ts';
-import * as outbound from '../../../../outbound/fetch.ts';
 import { migrate } from '../../../../server/database.ts';
 import { asD1 } from '../../../../server/sqlite-d1.ts';
 import { createApp } from '../../../../src/app.ts';
@@ -40,13 +39,8 @@ const app = createApp({
   },
   ...{ wakeJobs: idle, wakeEvents: idle, log: idle },
 } as never);
-beforeAll(
-  () =>
-    void vi
-      .spyOn(outbound, 'fetchOutside')
-      .mockImplementation(async (to, init) => app.request(to, init as RequestInit)),
-);
-afterAll(() => void vi.restoreAllMocks());
+beforeAll(() => void vi.stubGlobal('fetch', app.request));
+afterAll(() => void vi.unstubAllGlobals());
 
 async function ask(method: string, path: string, body?: unknown) {
   const response = await app.request(path, {
