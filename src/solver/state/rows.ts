@@ -1,7 +1,8 @@
 import type { ScheduleRow } from '../core/schedule.ts';
 
 const NONE = -1;
-const FIRST_SIZE = 1024;
+/** V8 keeps lists of up to 64 bytes on its heap, which makes the many states of a small problem cheap to create. */
+const FIRST_SIZE = 16;
 
 /**
  * The rows of a schedule in linked lists by group and by target, for updates in constant time. The lists are unordered,
