@@ -5,7 +5,7 @@
 
 import { report as reportOf } from '../client/library.ts';
 import { screenAdvice, screenTop } from '../client/terminal/first-screen.ts';
-import { stepsTable } from '../client/terminal/steps-table.ts';
+import { StepsTable } from '../client/terminal/steps-table.ts';
 import { signedMoney } from '../src/model/decimal.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan } from '../src/model/plan.ts';
@@ -93,7 +93,9 @@ for (let seed = first; seed < first + count; seed++) {
   const { snapshot, options } = mixedFeatures(seed);
   const report = await reportOf(snapshot, { ...options, ...SEARCH });
   const top = screenTop(report, 80).map(({ text }) => text);
-  const screen = [...top, ...stepsTable(report, 80), ...screenAdvice(report, 80).flat()].join('\n');
+  const screen = [...top, ...new StepsTable(report, 80).end(report), ...screenAdvice(report, 80).flat()].join(
+    '\n',
+  );
   for (const flag of new Set(screen.match(/--[a-z-]+/g))) {
     const advice = adviceOf(report).find((each) => each.flag === flag);
     const after = advice && (await reportOf(snapshot, { ...options, ...SEARCH, ...advice.options }));

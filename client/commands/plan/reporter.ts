@@ -12,6 +12,7 @@ import {
   reportWithoutSteps,
   shownStep,
 } from '../../../src/planning/report/report.ts';
+import { shortReport } from '../../../src/planning/report/short-report.ts';
 import type { Solve, Solved } from '../../../src/planning/solve-request.ts';
 import { embedded } from '../../planner/embedded.ts';
 import { localReport } from '../../planner/threads.ts';
@@ -86,10 +87,21 @@ export class Reporter {
         ? search.report({ request, plan, ...unshown }, reportWithoutSteps)
         : reportWithoutSteps({ request, plan, ...unshown }, solve);
     const first = { plan, request: this.#withOffers(), ...unshown };
-    if (search.hasTimeLimit) return search.report(first);
+    const complete: typeof completeReport = this.#isFirstScreen()
+      ? (solved, ...rest) => shortReport(solved, this.plain(plan), ...rest)
+      : completeReport;
+    if (search.hasTimeLimit) return search.report(first, complete);
     const onStep = show && ((step: Step): void => show(shownStep(first.request, step)));
-    if (planner !== embedded) return completeReport(first, solve, onStep);
-    return search.untilInterrupted(first, (onEach, signal) => localReport(first, onEach, { signal }), onStep);
+    if (planner !== embedded) return complete(first, solve, onStep);
+    return search.untilInterrupted(
+      first,
+      (onEach, signal) => localReport(first, onEach, { signal, complete }),
+      onStep,
+    );
+  }
+
+  #isFirstScreen(): boolean {
+    return (this.#planning.values.output ?? 'table') === 'table';
   }
 
   #needsSolves(plan: Plan): boolean {
@@ -110,9 +122,9 @@ export class Reporter {
 
   /** A view runs only the searches whose figures it shows. */
   #unshownFigures(plan: Plan): Pick<Solved, 'skipsReserveCost' | 'skipsLatencyOffers'> {
-    const { output = 'table' } = this.#planning.values;
-    if (output === 'patches') return { skipsReserveCost: true, skipsLatencyOffers: true };
-    if (output !== 'table') return {};
+    if (this.#planning.values.output === 'patches')
+      return { skipsReserveCost: true, skipsLatencyOffers: true };
+    if (!this.#isFirstScreen()) return {};
     const report = this.plain(plan);
     return {
       skipsReserveCost: !statesReserveCost(report),

@@ -13,6 +13,9 @@ import { roughly } from './wording.ts';
 /** Beyond this gap, a longer search may change a figure by more than a reader expects of an estimate. */
 const WIDE_GAP = 0.03;
 
+/** Thrown by a `Solve` that allows only so many searches. The setting then has no figure. */
+export class NoSearchLeft extends Error {}
+
 export interface PricedSetting {
   /** Absent if the setting has no figure. */
   readonly plan?: Plan;
@@ -29,8 +32,10 @@ export interface PricedSetting {
 export async function priceSetting(asked: PlanRequest, usual: Plan, solve: Solve): Promise<PricedSetting> {
   const request = readBaseRequest(asked);
   if ('errors' in request) return { refusal: request.errors[0].message };
-  const plan = await solve(request);
-  return meetsFewerGoals(plan, usual) ? {} : { plan };
+  const plan = await solve(request).catch((error) => {
+    if (!(error instanceof NoSearchLeft)) throw error;
+  });
+  return !plan || meetsFewerGoals(plan, usual) ? {} : { plan };
 }
 
 /** A setting that adds a goal is not compared, because only its plan lists what that goal lacks. */
@@ -51,6 +56,12 @@ export function levelOf({ objective: { levels } }: Plan): Level {
   return priceLevel(levels) ?? levels[0];
 }
 
+/** How much lower than the plan's the best objective may be, in 10⁻¹² of the currency per hour. */
+export function gapAmount(plan: Plan): bigint {
+  const { value, bound } = levelOf(plan);
+  return signedMoney(value) - signedMoney(bound);
+}
+
 export function gapOf(plan: Plan): number {
   return Number(levelOf(plan).gap);
 }
@@ -64,9 +75,8 @@ export function lowerBoundField(plan: Plan, first: Solved): { isLowerBound?: tru
   const mayEndEarly =
     objective.traffic || objective.communication || (options.reserve && room?.places.length);
   if (!isForFigure(plan) || !mayEndEarly) return {};
-  const { value, bound } = levelOf(plan);
   const saving = signedMoney(first.plan.bill.whole.before) - signedMoney(plan.bill.after);
-  return 100n * (signedMoney(value) - signedMoney(bound)) >= saving ? { isLowerBound: true } : {};
+  return 100n * gapAmount(plan) >= saving ? { isLowerBound: true } : {};
 }
 
 /** The words before a step's saving: `at least ` or nothing. */

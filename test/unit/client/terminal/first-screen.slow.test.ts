@@ -65,23 +65,27 @@ function messyCluster(seed: number) {
 
 test("the example's screen has the bill, the risk, the further savings and the next command", async () => {
   expect(await screenOf('examples/cluster/objects.json', '--work-limit', '200000')).toMatch(
-    /^Save about [\d,]+ USD a month \(\d+ %\): 3,170 today → [\d,]+, at estimated prices\n.*! Not Ready.*Already wrong: no room for 1 pending pod.*restow apply plan.json\n\nTh.* raises? the saving to.*--catalog/s,
+    /^Save about [\d,]+ USD a month \(\d+ %\): 3,170 today → [\d,]+, at estimated prices\n.*! Not Ready.*Already wrong: no room for 1 pending pod.*restow apply plan.json\n\nWith more flags.*--catalog/s,
   );
 });
 
-test.each([1, 2, 3, 4, 5])('messy cluster %i shows every step, and loses no risk uncounted', async (seed) => {
-  const flags = [[], ['--allow-recreate', '--spot', ...NO_RESERVE], ['--make-room']][seed % 3];
-  const args = [file(messyCluster(seed)), '--work-limit', '5000', ...flags];
-  const screen = await screenOf(...args);
-  const { out } = await withReserve('plan', ...args, '-o', 'report');
-  const counted = Number(/! (\d+) more warnings?:/.exec(screen)?.[1] ?? 0);
-  const shown = (screen.match(/^ {2}! /gm)?.length ?? 0) - Math.sign(counted);
-  const whole: Report = JSON.parse(out);
-  expect(shown + counted).toBe(screenRisks(whole).length);
-  const saving = whole.steps.slice(1).filter(({ status }) => status === 'saves');
-  expect(screen.match(/^ +\+[\d,.]+ {2}/gm) ?? []).toHaveLength(saving.length);
-  expect(screen).toMatch(/(today →|You pay).*^Next: /ms);
-});
+test.each([1, 2, 3, 4, 5])(
+  'messy cluster %i shows or names every step, and loses no risk uncounted',
+  async (seed) => {
+    const flags = [[], ['--allow-recreate', '--spot', ...NO_RESERVE], ['--make-room']][seed % 3];
+    const args = [file(messyCluster(seed)), '--work-limit', '5000', ...flags];
+    const screen = await screenOf(...args);
+    const { out } = await withReserve('plan', ...args, '-o', 'report');
+    const counted = Number(/! (\d+) more warnings?:/.exec(screen)?.[1] ?? 0);
+    const shown = (screen.match(/^ {2}! /gm)?.length ?? 0) - Math.sign(counted);
+    const whole: Report = JSON.parse(out);
+    expect(shown + counted).toBe(screenRisks(whole).length);
+    const saving = whole.steps.slice(1).filter(({ status }) => status === 'saves');
+    // A step's last flag is its own. One before it may belong to a step that the screen has tried in vain.
+    for (const step of saving) expect(screen).toContain(step.flags.findLast((flag) => flag.startsWith('--')));
+    expect(screen).toMatch(/(today →|You pay).*^Next: /ms);
+  },
+);
 
 test.each([
   [10, 'Risk 9.'],
@@ -203,13 +207,10 @@ test.each(['summary', 'wide'])('a chosen step that saves nothing is named in the
   expect((await restow(...argv, '--steps', 'right-size')).text).toMatch(/Right-size requests.*Supply 7 days/);
 });
 
-test('a step is one row, whose catches read as one text beside its flags', async () => {
+test('a step is one row, whose catches read as one text above its flags', async () => {
   const dump = file(list(big, small, statefulSet('db', ['big'], scratch)));
   expect(await screenOf(dump, ...NO_RESERVE)).toMatch(
-    /^This step raises the saving to 7,300 USD a month:\n {2}\+6,570 {2}Allow restarts: 1 pod briefly down, emptyDir data lost\n +--allow-recreate --unpin empty-dir\n/m,
-  );
-  expect(await screenOf(file(list(big, small, statefulSet('db', ['big']))), ...NO_RESERVE)).toMatch(
-    /^ {2}\+6,570 {2}Allow restarts: 1 pod briefly down +--allow-recreate$/m,
+    /^With more flags.*:\n {2}7,300 {2}Allow restarts: 1 move, 1 pod briefly down, emptyDir data lost\n +--allow-recreate --unpin empty-dir\n/m,
   );
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { embedded } from '../../../../client/planner/embedded.ts';
-import { LiveStepsTable, stepsTable } from '../../../../client/terminal/steps-table.ts';
+import { StepsTable } from '../../../../client/terminal/steps-table.ts';
 import { forFigure, isForFigure } from '../../../../src/model/options/for-figure.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
@@ -66,15 +66,34 @@ test('a search for a figure never answers the plain request from a cache', async
   expect(figure.questionDigest).not.toBe(plain.questionDigest);
 });
 
-test('a terminal gets each row once, and the total last', async () => {
+test('a terminal gets each row once, with its whole saving, its moves and its flags', async () => {
   const { report } = await reportWithPlans(request('5'));
-  const table = new LiveStepsTable(report, 100);
-  const row = expect.stringMatching(/^ +\+3,650 {2}Allow restarts: 1 pod briefly down +--allow-recreate$/);
-  expect([...report.steps, ...report.steps].flatMap((step) => table.add(step)).concat(table.end())).toEqual([
+  const table = new StepsTable(report, 100);
+  expect(report.steps.flatMap((step) => table.add(step)).concat(table.end(report))).toEqual([
     '',
-    'Further steps, each of which includes those above:',
-    row,
-    'That raises the saving to 76,650 USD a month.',
+    'With more flags, the whole saving in USD a month could be:',
+    '  76,650  Allow restarts: 2 moves, 1 pod briefly down',
+    '          --allow-recreate',
   ]);
-  expect(stepsTable(report, 100)).toEqual(['', 'This step raises the saving to 76,650 USD a month:', row]);
+});
+
+test.each([
+  ['4', 'saves'],
+  ['6', 'no-saving'],
+])('restarts that add 5 to a plan that may be %s from the best have the status %s', async (gap, status) => {
+  const report = await createReport(request('5'), async (each) => {
+    const plan = await embedded.plan(each);
+    if (isForFigure(plan)) return plan;
+    const [level] = plan.objective.levels;
+    const levels = [{ ...level, bound: (Number(level.value) - Number(gap)).toFixed(2) }];
+    return { ...plan, objective: { ...plan.objective, levels } };
+  });
+  expect(report.steps.find(({ id }) => id === 'restarts')?.status).toBe(status);
+});
+
+test('no later step inherits restarts that did not count', async () => {
+  const { report } = await reportWithPlans(request('0.9'));
+  const later = report.steps.slice(report.steps.findIndex(({ id }) => id === 'restarts') + 1);
+  expect(later.length).toBeGreaterThan(0);
+  expect(later.flatMap(({ flags }) => flags)).not.toContain('--allow-recreate');
 });

@@ -1,7 +1,7 @@
 /** With priced calls, the search for a report's figure ends once it has stalled. */
 import { expect, test } from 'vitest';
 import { embedded } from '../../../../client/planner/embedded.ts';
-import { stepsTable } from '../../../../client/terminal/steps-table.ts';
+import { StepsTable } from '../../../../client/terminal/steps-table.ts';
 import { forFigure } from '../../../../src/model/options/for-figure.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { lowerBoundField } from '../../../../src/planning/report/price-setting.ts';
@@ -52,9 +52,6 @@ test('the row of such a figure says "at least", and counts no new nodes', async 
     ...{ monthlyCost: String(Number(first.monthlyCost) - 100), monthlySaving: '100' },
     effects: { ...first.effects, newNodes: 8 },
   };
-  const table = stepsTable(
-    { ...report, steps: [first, step, { ...step, id: 'spot', monthlyCost: '0' }] as typeof report.steps },
-    80,
-  ).join('\n');
-  expect(table).toMatch(/saving to at least 100 USD.*at least \+100 {2}Cheaper types: new nodes.*about \+/s);
+  const table = new StepsTable(report, 80).add(step).join('\n');
+  expect(table).toContain('at least 100  Cheaper types: 0 moves, new nodes');
 });

@@ -221,11 +221,9 @@ describe('local routing', () => {
     ]);
   });
 
-  test('is not shown as a safeguard', async () => {
+  test('is a row with its whole saving', async () => {
     const { text } = await restow('plan', dump, ...CALLS, '--steps', 'local-routing');
-    expect(text).toContain(
-      "alone adds to the plan's saving, in USD a month: +1,402 Keep traffic within zones",
-    );
+    expect(text).toMatch(/1,822 Keep traffic within zones: \d+ moves, patch the Services --local-routing/);
   });
 
   test('gives the plan of the patched cluster', async () => {

@@ -278,7 +278,7 @@ test('with nothing to save, the first line says why, and the next command plans 
   const { text } = await restow('plan', dump);
   expect(text).toMatch(/^Nothing to save as it is: pods that cannot move keep both nodes You pay 8,030 USD/);
   expect(text).toContain(
-    '+7,300 Allow restarts: 1 pod briefly down, emptyDir data lost --allow-recreate --unpin empty-dir',
+    '7,300 Allow restarts: 1 move, 1 pod briefly down, emptyDir data lost --allow-recreate --unpin empty-dir',
   );
   expect((await report(dump)).headline).toContain('The step "Allow restarts" saves 7,300 USD');
   expect(text).toMatch(
