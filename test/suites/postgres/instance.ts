@@ -1,5 +1,6 @@
-import { execFile, execFileSync } from 'node:child_process';
-import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { chownSync, globSync, mkdtempSync, writeFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -22,6 +23,23 @@ export function program(name: string): string {
 }
 
 /**
+ * Stops a server and deletes its folder when this process ends. A killed process runs no exit handler, and neither does
+ * a worker of Vitest, so a shell also waits for the end of a pipe from this process.
+ */
+function removeAtEnd(options: { cwd: string }): void {
+  const remove = '"$0" stop -m immediate; rm -rf "$1"';
+  const names = [program('pg_ctl'), options.cwd];
+  const watcher = spawn('sh', ['-c', `read -r line; ${remove}`, ...names], {
+    ...options,
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  watcher.unref();
+  (watcher.stdin as Socket).unref();
+  process.once('exit', () => execFileSync('sh', ['-c', remove, ...names], { ...options, stdio: 'ignore' }));
+}
+
+/**
  * A PostgreSQL server on a free loopback port, until this process ends.
  * @param isDurable whether commits wait for the disk
  */
@@ -31,6 +49,7 @@ export async function startPostgres(isDurable = false, flags = ''): Promise<Inst
   const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
   if (user) chownSync(folder, user.uid, user.gid);
   const options = { ...user, cwd: folder, env: { ...process.env, PGDATA: join(folder, 'data') } };
+  removeAtEnd(options);
   const run = (name: string, ...args: string[]) => promisify(execFile)(program(name), args, options);
   writeFileSync(join(folder, 'password'), PASSWORD, { mode: 0o644 });
   await run(
@@ -50,10 +69,6 @@ export async function startPostgres(isDurable = false, flags = ''): Promise<Inst
   const settings = `-h 127.0.0.1 -p ${port} -k '' -c fsync=${isDurable} ${flags}`;
   const control = (action: string) => run('pg_ctl', action, '-m', 'immediate', '-l', 'log', '-o', settings);
   await control('start');
-  process.once('exit', () => {
-    execFileSync(program('pg_ctl'), ['stop', '-m', 'immediate'], options);
-    rmSync(folder, { recursive: true });
-  });
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
   return {
     url: `postgres://restow:${PASSWORD}@127.0.0.1:${port}/postgres`,

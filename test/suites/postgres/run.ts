@@ -28,6 +28,8 @@ async function runTests(): Promise<void> {
       stdio: ['ignore', 'pipe', 'inherit'],
     },
   );
+  // A fault of the other checks ends this process early.
+  process.once('exit', () => child.kill());
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text) => {
     output += text;
