@@ -4,6 +4,7 @@
  * all three tests.
  */
 import { parseArgs } from 'node:util';
+import { firstShare, inTier } from '../../../scripts/test-tiers.ts';
 import { random } from '../../generate/random.ts';
 import { wrongFigures } from './figures.ts';
 import { brokenLaws } from './laws.ts';
@@ -23,6 +24,8 @@ const KNOWN = {
 };
 /** How many drawn pairs each test gets. */
 const COUNTS = { laws: Infinity, routes: 150, figures: 20 };
+/** The quick tier has this share of the drawn pairs, beside the known ones. */
+const QUICK_SHARE = 1 / 20;
 
 const { values, positionals: keys } = parseArgs({
   allowPositionals: true,
@@ -38,7 +41,10 @@ const drawn = random(Number(values.seed)).shuffled(allPairs());
 const tally = { passed: 0, failed: 0 };
 
 for (const name of (['laws', 'routes', 'figures'] as const).filter((each) => each.includes(values.only))) {
-  const sample = [...KNOWN[name].map(requestNamed), ...drawn.slice(0, COUNTS[name])];
+  const sample = [
+    ...inTier(KNOWN[name], () => true).map(requestNamed),
+    ...inTier(drawn.slice(0, COUNTS[name]), firstShare(QUICK_SHARE)),
+  ];
   const requests = keys.length > 0 ? keys.map(requestNamed) : sample;
   for (const request of requests) {
     const faults = await TESTS[name](request).catch((error: Error) => [

@@ -33,7 +33,7 @@ test("each suite of the workflow's jobs runs whole in one tier, or divided in bo
       .map((line) => / ((suite )?\S+)/.exec(line)[1])
       .sort();
   const divided = suitesOf(quick, 'quick');
-  expect(suitesOf(rest, 'rest')).toEqual(divided);
+  expect([...new Set(suitesOf(rest, 'rest'))]).toEqual(divided);
   expect([...divided, ...suitesOf([...quick, ...rest], '')].sort()).toEqual(suitesOf(whole, ''));
   expect(quick).toEqual(
     expect.arrayContaining([
@@ -41,6 +41,7 @@ test("each suite of the workflow's jobs runs whole in one tier, or divided in bo
       '[] suite schemathesis',
       '[] test:serve',
       '[quick] suite install',
+      '[quick] suite pairs',
       '[quick] suite simulated',
     ]),
   );
@@ -49,18 +50,21 @@ test("each suite of the workflow's jobs runs whole in one tier, or divided in bo
 test.each([
   ['test:properties', ['[] test:properties']],
   ['--long cluster', ['[] suite cluster --full']],
-  ['--rest check test:properties', ['[rest] test:properties']],
+  ['--rest check pairs', ['[rest] suite pairs']],
   ['--rest simulated', ['[rest] suite simulated']],
 ])('%s starts %j', (args, expected) => {
   expect(started(...args.split(' '))).toEqual(expected);
 });
 
-test('each path of the quick properties names test files', () => {
-  const [line] = started('--quick', 'test:properties');
-  const [, , filter, ...paths] = line.split(' ');
-  expect(filter).toBe('--tags-filter=!slow');
-  expect(paths.length).toBeGreaterThan(0);
+test('each property file runs in the rest alone, or its tags divide it', () => {
+  const [[quick], [tagged, others]] = ['--quick', '--rest'].map((tier) =>
+    started(tier, 'test:properties').map((line) => line.split(' ').slice(2)),
+  );
+  const paths = quick.slice(1);
+  expect([quick[0], tagged]).toEqual(['--tags-filter=!slow', ['--tags-filter=slow', ...paths]]);
   expect(paths.filter((path) => globSync(`${path}*.test.ts`).length === 0)).toEqual([]);
+  const divided = paths.flatMap((path) => globSync(`${path}*.slow.test.ts`));
+  expect([...divided, ...others].sort()).toEqual(globSync('test/**/*.slow.test.ts').sort());
 });
 
 test('two modes are refused', () => {
