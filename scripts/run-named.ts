@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { NODE_FLAGS } from './v8-flags.ts';
 
 const root = join(import.meta.dirname, '..');
 const [kind, name, ...args] = process.argv.slice(2);
@@ -9,6 +10,8 @@ const { scripts }: { scripts: Record<string, string> } = JSON.parse(
   readFileSync(join(root, 'package.json'), 'utf8'),
 );
 const prefix = kind === 'bench' ? 'bench:' : 'test:';
+/** A benchmark measures Node as users run it. */
+const flags = kind === 'bench' ? [] : NODE_FLAGS;
 
 const PROGRAMS: Record<string, string[]> = {
   bench: ['bench/*.ts', 'bench/*/main.ts'],
@@ -22,7 +25,7 @@ const nameOf = (file: string): string => basename(dirname(file) === 'bench' ? fi
 const commands = new Map<string, string[]>([
   ...globSync(PROGRAMS[kind], { cwd: root }).map((file): [string, string[]] => [
     nameOf(file),
-    ['node', file],
+    ['node', ...flags, file],
   ]),
   ...Object.entries(scripts)
     .filter(([script]) => script.startsWith(prefix))
