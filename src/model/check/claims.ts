@@ -140,19 +140,23 @@ function objectiveDifferences(
   return [
     ...differences(terms, expectedTerms, ['objective']),
     ...differences(values, expectedLevels, ['objective', 'levels']),
-    ...expectedLevels.flatMap(({ value }, index) =>
-      index < levels.length ? boundDifferences(levels[index], value, index) : [],
-    ),
+    ...expectedLevels.slice(0, levels.length).flatMap(({ value }, index) => {
+      const { withinMargin } = levels[index];
+      const pointer = `/objective/levels/${index}`;
+      return [
+        ...boundDifferences(levels[index], value, pointer),
+        ...(withinMargin ? boundDifferences(withinMargin, value, `${pointer}/withinMargin`) : []),
+      ];
+    }),
   ];
 }
 
 /** A bound lies between 0 and the value, and the gap is the one between the two. */
 function boundDifferences(
-  { bound, gap }: Objective['levels'][number],
+  { bound, gap }: Pick<Objective['levels'][number], 'bound' | 'gap'>,
   value: string,
-  level: number,
+  pointer: string,
 ): Difference[] {
-  const pointer = `/objective/levels/${level}`;
   const [least, most] = [parseAmount(bound), parseAmount(value)];
   if (least === null || most === null || least < 0n || least > most) {
     return [{ pointer: `${pointer}/bound`, message: `must be between 0 and the value, ${value}` }];

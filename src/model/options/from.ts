@@ -4,7 +4,7 @@ import { byName } from '../snapshot/placement.ts';
 import { refKey } from '../snapshot.ts';
 import { NodeName } from '../values/names.ts';
 import { isRecord } from '../values/records.ts';
-import { priceLevel } from './objective.ts';
+import { type Level, levelsWithinMargin, priceLevel } from './objective.ts';
 
 const MAX_KEY_LENGTH = 600;
 
@@ -66,7 +66,7 @@ interface Earlier {
   }[];
   readonly reserve?: { readonly nodes: readonly { readonly node: string }[] } | undefined;
   readonly objective?:
-    | { readonly levels: readonly { readonly name?: string; readonly gap: string }[] }
+    | { readonly levels: readonly (Pick<Level, 'gap' | 'withinMargin'> & { readonly name?: string })[] }
     | undefined;
   readonly stoppedBy?: string | undefined;
   readonly work?: number | undefined;
@@ -77,7 +77,7 @@ interface Earlier {
 export function startFrom(plan: Earlier): From {
   const { slots, reserve, objective, options, stoppedBy, work = 0 } = plan;
   const isCutShort = (stoppedBy === 'work-limit' || stoppedBy === 'stopped') && work < LEAST_WORK;
-  const level = priceLevel(objective?.levels ?? []);
+  const level = priceLevel(levelsWithinMargin(objective?.levels ?? []));
   const gap = Math.min(1, Math.max(0, Number(level?.gap) || 0));
   const isRepaired = options?.from && !needsFullSearch(options.from, gap) && !leavesEarlier(plan);
   const last = isRepaired ? options.from : undefined;

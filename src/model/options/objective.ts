@@ -18,9 +18,26 @@ export const Level = z
     value: Amount.describe('The value of this plan.'),
     bound: Amount.describe('Lower bound for all plans within the echoed options.'),
     gap: Amount.describe('(value − bound) / value, rounded up to 6 decimals; 0 when equal.'),
+    withinMargin: z
+      .strictObject({
+        bound: Amount.describe('Lower bound for the plans that keep the margin.'),
+        gap: Amount.describe('The gap to that bound.'),
+      })
+      .meta({ id: 'MarginBound' })
+      .optional()
+      .describe(
+        'With room for an outage, in the level that has the price: the bound and the gap among the plans whose nodes also keep the margin for the scheduler.',
+      ),
   })
   .meta({ id: 'Level' });
 export type Level = z.infer<typeof Level>;
+
+/** The levels with the bound and the gap that a search could close. Screens show these. */
+export function levelsWithinMargin<T extends Partial<Pick<Level, 'withinMargin'>>>(
+  levels: readonly T[],
+): T[] {
+  return levels.map((level) => ({ ...level, ...level.withinMargin }));
+}
 
 /** The first level that counts money. Only `unmet` comes before it. */
 export function priceLevel<T extends { readonly name?: string }>(levels: readonly T[]): T | undefined {

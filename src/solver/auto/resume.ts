@@ -2,8 +2,8 @@
 
 import { LIMITS } from '../../model/limits.ts';
 import { CLEAR_GAIN_PPM, needsFullSearch } from '../../model/options/from.ts';
-import { priceLevel } from '../../model/options/objective.ts';
-import type { Problem, Schedule } from '../../model/problem.ts';
+import { levelsWithinMargin, priceLevel } from '../../model/options/objective.ts';
+import type { Bounds, Problem, Schedule } from '../../model/problem.ts';
 import { hasLatencyLimits, withoutLatencyLimits } from '../../model/problem.ts';
 import { type GroupMove, groupFinder, type IsFixed } from '../core/group-finder.ts';
 import { rowsOf } from '../core/schedule.ts';
@@ -12,7 +12,7 @@ import type { Task } from '../core/task.ts';
 import { levelsOf, pinnedNodes } from '../costs/levels.ts';
 import { billOf } from '../costs/money.ts';
 import { endStateOf, spareNodes } from '../objective/end-state.ts';
-import { levelClaims } from '../objective/level-claims.ts';
+import { claimsWithMargin } from '../objective/level-claims.ts';
 import { rankOf, scoreOf } from '../objective/objective.ts';
 import { isFeasible } from '../state/feasibility.ts';
 import { ScheduleState } from '../state/schedule-state.ts';
@@ -90,9 +90,9 @@ export function* resume(problem: Problem, state: State): Task<void> {
   else yield* schedule(state, packing, annealing, secure);
 }
 
-/** The gap as a plan would state it, with commitments and kept nodes. The earlier plan's gap has that base too. */
-export function statedGap(problem: Problem, found: Schedule, bounds: readonly number[]): number {
-  const levels = levelClaims(problem, scoreOf(problem, found), bounds);
+/** The gap as a screen would show it, with commitments and kept nodes. The earlier plan's gap has that base too. */
+export function statedGap(problem: Problem, found: Schedule, bounds: Bounds): number {
+  const levels = levelsWithinMargin(claimsWithMargin(problem, scoreOf(problem, found), bounds));
   return Number(priceLevel(levels)?.gap);
 }
 
@@ -100,10 +100,11 @@ export function statedGap(problem: Problem, found: Schedule, bounds: readonly nu
  * A gap that has not grown spares the full search. But the new snapshot may make a wide one easy to close.
  * @returns the work units of the short search for that case, or else 0
  */
-export function shortSearchWork(problem: Problem, { kept, bounds }: State): number {
+export function shortSearchWork(problem: Problem, state: State): number {
+  const { kept } = state;
   const { from, nodeNames } = problem;
   if (!kept || !from || (from.gapPpm ?? 0) >= REPAIR_ONLY_PPM) return 0;
-  const gap = statedGap(problem, kept, bounds);
+  const gap = statedGap(problem, kept, state);
   if (gap <= SHORT_SEARCH.gap || needsFullSearch(from, gap)) return 0;
   // Once an emptied node must stay, another may be free to go. In a small cluster, only exchanges find that one.
   const emptied = new Set(from.emptied);
@@ -118,7 +119,7 @@ export function* trim({ problem, model }: Context, state: State): Task<void> {
   const { kept, best } = state;
   const { from } = problem;
   if (!kept || !from?.gapPpm) return;
-  const gap = statedGap(problem, kept, state.bounds);
+  const gap = statedGap(problem, kept, state);
   const growth = gap - from.gapPpm / 1e6;
   if (growth < TRIM.leastGrowth || ((from.age ?? 0) % TRIM.every > 0 && !needsFullSearch(from, gap))) return;
   const score = scoreOf(problem, kept);

@@ -41,7 +41,7 @@ function* searches(problem: Problem, workLimit: number, isClosing: boolean): Sea
     const search = { ...searchWith(problem, minimums, restarts === 0), workLimit: DEFAULT_WORK_LIMIT };
     const { isOver, isBest, next } = yield* turn(search, ({ found, run, wins }) => {
       // A plan with too many types only suggests those of the next search (`run/type-limit.ts`).
-      if (found.mix || run.proved || (isWithinGap(problem, run.best, run.bounds) && !needsNodes(run.best)))
+      if (found.mix || run.proved || (isWithinGap(problem, run.best, run) && !needsNodes(run.best)))
         return { isOver: true };
       const mayGain = restarts < MOST_RESTARTS && mayBeat(problem, found.best, run.best);
       return { isBest: wins, next: mayGain ? evenMinimums(problem, found.best, minimums) : undefined };
@@ -83,7 +83,7 @@ function mayBeat(problem: Problem, found: Schedule, best: Schedule): boolean {
   );
 }
 
-function withMinimums(problem: HintedProblem, minimums: readonly number[], { bounds }: Findings): Problem {
+function withMinimums(problem: HintedProblem, minimums: readonly number[], of: Findings): Problem {
   const { zoneOfNode } = problem.routing;
   const floors = minimums.map((least, zone): Floor => {
     const nodes = [...zoneOfNode.keys()].filter((node) => zoneOfNode[node] === zone);
@@ -92,7 +92,7 @@ function withMinimums(problem: HintedProblem, minimums: readonly number[], { bou
   return {
     ...problem,
     floors: [...problem.floors, ...floors.filter(({ least }) => least > 0)],
-    gap: problem.gap && { bound: bounds[0], ...problem.gap },
+    gap: problem.gap && { of, ...problem.gap },
     restricted: undefined,
   };
 }

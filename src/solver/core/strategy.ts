@@ -79,6 +79,8 @@ export interface StepResult {
   unspared?: { readonly moves: number; readonly slots: number } | undefined;
   /** Valid lower bounds, one per level of the objective (`levels.ts`), in money units or counts. */
   bounds: number[];
+  /** A bound on the first level of the plans that keep the margin for outages (`reserve/outage-margin.ts`). */
+  marginBound?: number | undefined;
   done: boolean;
   /** True when `bounds` reach the value of `best` in every level. */
   proved: boolean;
@@ -107,6 +109,7 @@ export interface Outcome {
   breaksRules?: true | undefined;
   /** Per level of the objective, in money units or counts. */
   bounds: readonly number[];
+  marginBound?: StepResult['marginBound'];
   proved: boolean;
   stoppedBy: Plan['stoppedBy'];
   binding: readonly string[];

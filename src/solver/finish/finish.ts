@@ -54,9 +54,7 @@ export class Finish {
     const problem = withTypesOf(whole, given.schedule);
     const run = atLimit(given, resolved);
     const isClose =
-      given.stoppedBy === 'strategy-end' &&
-      !strategy?.ownCost &&
-      isWithinGap(whole, run.schedule, run.bounds);
+      given.stoppedBy === 'strategy-end' && !strategy?.ownCost && isWithinGap(whole, run.schedule, run);
     const { outcome, withheld } = worthwhile(
       problem,
       resolved,

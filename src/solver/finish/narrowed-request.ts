@@ -48,18 +48,19 @@ function underOptions(canonical: Snapshot, resolved: ResolvedOptions, given: Res
   const problem = { ...listed, unlisted: listed.unlisted ?? new Int32Array(listed.nodes) };
   const schedule = scheduleIn(problem, namedMoves(whole, outcome.schedule)) ?? EMPTY_SCHEDULE;
   const values = levelsOf(problem, scoreOf(problem, schedule));
-  const bounds = values.map((_, level) => (level === 0 ? boundIn(problem, given) : 0));
+  const bounds = values.map((_, level) => (level === 0 ? boundIn(problem, given, outcome.bounds[0]) : 0));
+  const marginBound = outcome.marginBound && boundIn(problem, given, outcome.marginBound);
   const stoppedBy = outcome.proved ? 'strategy-end' : outcome.stoppedBy;
   return {
     resolved,
     problem,
-    outcome: { ...outcome, schedule, bounds, stoppedBy, proved: isProved(values, bounds) },
+    outcome: { ...outcome, schedule, bounds, marginBound, stoppedBy, proved: isProved(values, bounds) },
   };
 }
 
-/** The first bound of the whole request, in the money units and surcharges of another problem. */
-function boundIn(problem: Problem, { problem: whole, outcome }: Result): number {
-  const bound = Math.ceil(outcome.bounds[0]);
+/** A bound on the first level of the whole request, in the money units and surcharges of another problem. */
+function boundIn(problem: Problem, { problem: whole, outcome }: Result, found: number): number {
+  const bound = Math.ceil(found);
   const surcharges = unmetIn(whole, bound) * problem.surcharge;
   // The cost has no bound while another plan might meet more forced goals.
   if (bound < penaltiesIn(whole, scoreOf(whole, outcome.schedule).price)) return surcharges;

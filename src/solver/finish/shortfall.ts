@@ -34,12 +34,12 @@ export function shortfallWarnings(
   { makeRoom, keepRoom }: ResolvedOptions,
   outcome: Ended,
 ): Warning[] {
-  const { strategy, schedule, bounds, proved, stoppedBy } = outcome;
+  const { strategy, schedule, bounds, marginBound = 0, proved, stoppedBy } = outcome;
   if (outcome.binding.includes('reserve')) return [reserveCutWarning(outcome)];
   const ending = ENDINGS[strategy];
   if (proved || problem.rebalance || !(ending || (strategy === 'auto' && schedule.length === 0))) return [];
   const [value] = levelsOf(problem, scoreOf(problem, schedule));
-  const gap = (value - bounds[0]) / value;
+  const gap = (value - Math.max(bounds[0], marginBound)) / value;
   if (!ending)
     return gap >= LARGE_GAP && !statesForcedGoal(problem) && !makeRoom && !keepRoom
       ? [noPlanWarning(problem, gap)]

@@ -8,6 +8,7 @@ export const FALSE_BOUND = 'a lower bound was above the value of a valid plan';
 
 interface Retraction {
   readonly bounds: number[];
+  readonly marginBound: undefined;
   readonly proved: boolean;
   readonly engineFailed: string;
 }
@@ -27,5 +28,5 @@ export function retraction(
   if (!isRefuted(values, bounds)) return undefined;
   const trivial = trivialBounds(problem);
   const left = isRefuted(values, trivial) ? values.map(() => 0) : trivial;
-  return { bounds: left, proved: isProved(values, left), engineFailed: FALSE_BOUND };
+  return { bounds: left, marginBound: undefined, proved: isProved(values, left), engineFailed: FALSE_BOUND };
 }

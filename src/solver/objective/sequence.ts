@@ -13,7 +13,7 @@ import { endStateOf, scoreOfEnd } from './end-state.ts';
 import { rankOf } from './objective.ts';
 
 /** What searches have shown about the request. */
-export type Findings = Pick<StepResult, 'best' | 'bounds' | 'binding'>;
+export type Findings = Pick<StepResult, 'best' | 'bounds' | 'marginBound' | 'binding'>;
 
 /** The findings of a sequence that judges its plans itself. They are its whole result. */
 export type Verdict = Omit<StepResult, 'state' | 'work' | 'done' | 'engineFailed'>;
@@ -225,8 +225,11 @@ class Driver {
     const score = base.keepsReserve
       ? scoreOfEnd(problem, base.endOf(problem, best))
       : evaluate(problem, best);
-    const result = { ...admitted, best, bounds, proved: isProved(levelsOf(problem, score), bounds) };
-    return { wins, offered: admitted.best, findings: { best, bounds, binding: result.binding }, result };
+    const own = this.#searched === problem ? found.marginBound : undefined;
+    const marginBound = own === undefined ? kept.marginBound : Math.max(own, kept.marginBound ?? 0);
+    const findings = { best, bounds, marginBound, binding: admitted.binding };
+    const result = { ...admitted, ...findings, proved: isProved(levelsOf(problem, score), bounds) };
+    return { wins, offered: admitted.best, findings, result };
   }
 
   #next(note: object): void {

@@ -23,7 +23,7 @@ import { evaluate, isProved, levelsOf, type Score, trivialBounds } from '../cost
 import { moneyText, moneyUnits } from '../costs/money.ts';
 import type { Placed } from '../make-room/complete.ts';
 import { billOfEnd, endStateWith, scoreOfEnd } from '../objective/end-state.ts';
-import { levelClaims } from '../objective/level-claims.ts';
+import { claimsWithMargin } from '../objective/level-claims.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
 import { type Allocatable, allocatableOf } from './allocatable.ts';
 import { inheritedBreaches } from './inherited.ts';
@@ -71,7 +71,7 @@ export function toPlan(
   const { communication = communicationOf(problem, schedule) } = started;
   const unmet = unmetGoals(problem, options, allocatable, schedule, slots.length);
   const ofRoom = roomLevels(placed, options, unmet?.length);
-  const levels = ofRoom ?? levelClaims(problem, score, outcome.bounds);
+  const levels = ofRoom ?? claimsWithMargin(problem, score, outcome);
   const proved = isOptimal(problem, levels, ofRoom ? undefined : outcome);
   const placement = finalPlacement(problem, inForce(given, listed), schedule);
   const left = unreached(problem, options, placement, outcome.missing);

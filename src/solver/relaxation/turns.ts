@@ -222,7 +222,7 @@ export class Turns {
         const known =
           problem.surcharge === losses.without(relaxedIds).surcharge ? found.bounds : trivialBounds(problem);
         const bounds = isOpen ? inDoubt(problem, values, known) : known;
-        return { ...result, bounds, proved: isProved(values, bounds) };
+        return { ...result, bounds, marginBound: undefined, proved: isProved(values, bounds) };
       },
     };
   }

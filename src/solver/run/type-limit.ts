@@ -86,7 +86,7 @@ function* searches(
   };
   const { used, isOver } = yield* turn(closing, ({ run }) => ({
     used: typesUsed(limit, run.best),
-    isOver: run.proved || workLimit === DEFAULT_WORK_LIMIT || isWithinGap(problem, run.best, run.bounds),
+    isOver: run.proved || workLimit === DEFAULT_WORK_LIMIT || isWithinGap(problem, run.best, run),
   }));
   const winning = ranked.map((types, group) => [...new Set([...used[group], ...types])]);
   if (!isOver) yield* turn(narrowed(problem, limit, winning), () => ({}));
@@ -161,12 +161,8 @@ function narrowed(problem: Problem, limit: TypeLimit, ranked: Types, skipped = 0
   const from = problem.from && { ...problem.from, gapPpm: 0 };
   const typeLimit = { ...limit, isNarrowed: true } as const;
   return {
-    problem: ({ bounds: [bound] }) =>
-      withTypes(
-        { ...problem, from, gap: problem.gap && { ...problem.gap, bound }, typeLimit },
-        limit,
-        chosen,
-      ),
+    problem: (of) =>
+      withTypes({ ...problem, from, gap: problem.gap && { ...problem.gap, of }, typeLimit }, limit, chosen),
     admit: limited,
   };
 }

@@ -9,7 +9,7 @@ import { scoreOf } from '../../objective/objective.ts';
 import type { ReservedProblem } from '../../reserve/scenarios.ts';
 import type { Context } from '../context.ts';
 import type { Packing } from '../packing/packing.ts';
-import type { FailedExchange, State } from '../state.ts';
+import { type FailedExchange, leastReachable, type State } from '../state.ts';
 import { CHANCE, DRAWS, EXCHANGES, TRIAL } from '../tuning.ts';
 import { exchangeSources, type NodeExchange, repackedCount } from './exchange-draws.ts';
 import { Fleets } from './fleets.ts';
@@ -41,15 +41,17 @@ export interface ExchangeBudget {
 export function* mostPromising(
   context: Context,
   problem: ReservedProblem,
-  { best, bounds, effort, failedExchanges = [] }: State,
+  state: State,
   packing: Packing,
   { units, left }: ExchangeBudget,
 ): Task<Choice | undefined> {
+  const { best, effort, failedExchanges = [] } = state;
   const { open, replicas, options } = packing;
   const fleets = new Fleets(packing, context.model);
   const marginOf = fleets.marginsBeside(open.members);
   const score = scoreOf(problem, best);
-  const gap = levelsOf(problem, score)[0] - bounds[0];
+  const [value] = levelsOf(problem, score);
+  const gap = value - leastReachable(state, value);
   const mostSaving = gap + EXCHANGES.moreMoves * options.alpha * replicas.count;
   const saved = Math.max(0, evaluate(problem, EMPTY_SCHEDULE).price - score.price);
   const workPrice =
