@@ -88,10 +88,10 @@ function statusOf({ status, stoppedBy, strategy, work, objective, binding, viola
   if (status === 'optimal') return `proved optimal${limits} ${by}`;
   if (violations.length > 0)
     return `infeasible: ${counted(violations.length, 'broken rules')}, see below ${by}`;
-  const gaps = objective.levels.map(({ name, gap }, level) =>
+  const gaps = objective.levels.map(({ name, gap, withinMargin }, level) =>
     name === 'weighted'
-      ? `gap ${percent(gap)}`
-      : `${(objective.faults && FAULTS.at(level)) ?? name} gap ${percent(gap)}`,
+      ? gapText(gap, withinMargin?.gap)
+      : `${(objective.faults && FAULTS.at(level)) ?? name} ${gapText(gap, withinMargin?.gap)}`,
   );
   return `${status}, ${gaps.join(', ')}${STOPPED[stoppedBy]} ${by}`;
 }
@@ -149,4 +149,8 @@ function withRule({ rule, message }: Unreached): { message: string } {
 
 function listed(title: string, entries: readonly { message: string }[]): string[] {
   return entries.length === 0 ? [] : [`${title}:`, ...entries.map(({ message }) => `  ${message}`)];
+}
+
+function gapText(gap: string, withinMargin = gap): string {
+  return `gap ${percent(gap)}${withinMargin === gap ? '' : ` (${percent(withinMargin)} within the margin for an outage)`}`;
 }

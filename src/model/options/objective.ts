@@ -32,11 +32,19 @@ export const Level = z
   .meta({ id: 'Level' });
 export type Level = z.infer<typeof Level>;
 
-/** The levels with the bound and the gap that a search could close. Screens show these. */
+/** The levels with the bound and the gap that a search could close. */
 export function levelsWithinMargin<T extends Partial<Pick<Level, 'withinMargin'>>>(
   levels: readonly T[],
 ): T[] {
   return levels.map((level) => ({ ...level, ...level.withinMargin }));
+}
+
+/** The first level without a proof, as screens show it. `isWithinMargin` is set if the margin has narrowed its gap, perhaps to 0. */
+export function openLevel(levels: readonly Level[]): (Level & { isWithinMargin: boolean }) | undefined {
+  const open = levels.find(({ gap }) => Number(gap) > 0);
+  if (!open) return undefined;
+  const [shown] = levelsWithinMargin([open]);
+  return { ...shown, isWithinMargin: shown.gap !== open.gap };
 }
 
 /** The first level that counts money. Only `unmet` comes before it. */

@@ -2,7 +2,7 @@
 
 import { formatMoney, signedMoney } from '../../model/decimal.ts';
 import { isFinding } from '../../model/findings/lookup.ts';
-import { priceLevel } from '../../model/options/objective.ts';
+import { levelsWithinMargin, priceLevel } from '../../model/options/objective.ts';
 import { goalMet } from '../../model/plan/goal-met.ts';
 import { rentedSpares } from '../../model/plan/spares.ts';
 import { counted } from '../../model/values/counted.ts';
@@ -256,7 +256,7 @@ function keptText(kept: number, free: number, all: number): string {
 function unsettled({ plan, nodes, risks, reader }: Figures): string | undefined {
   const { objective, binding } = plan;
   if (isKeptByHints({ nodes })) return undefined;
-  const gap = priceLevel(objective.levels)?.gap;
+  const gap = priceLevel(levelsWithinMargin(objective.levels))?.gap;
   if (!gap || Number(gap) <= LARGE_GAP) return undefined;
   const failed = risks?.find(isFinding('node-not-ready'))?.subjects;
   // Ignoring the pending pods would give away the room that a failed node's pods need.

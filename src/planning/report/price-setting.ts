@@ -3,7 +3,7 @@
 import { signedMoney } from '../../model/decimal.ts';
 import { isForFigure } from '../../model/options/for-figure.ts';
 import { goalOf } from '../../model/options/goals.ts';
-import { priceLevel } from '../../model/options/objective.ts';
+import { levelsWithinMargin, priceLevel } from '../../model/options/objective.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type PlanRequest, readBaseRequest } from '../../model/read-request.ts';
 import type { Solve, Solved } from '../solve-request.ts';
@@ -56,14 +56,19 @@ export function levelOf({ objective: { levels } }: Plan): Level {
   return priceLevel(levels) ?? levels[0];
 }
 
+/** That level with the bound that a longer search could reach. */
+function searchedLevelOf(plan: Plan): Level {
+  return levelsWithinMargin([levelOf(plan)])[0];
+}
+
 /** How much lower than the plan's the best objective may be, in 10⁻¹² of the currency per hour. */
 export function gapAmount(plan: Plan): bigint {
-  const { value, bound } = levelOf(plan);
+  const { value, bound } = searchedLevelOf(plan);
   return signedMoney(value) - signedMoney(bound);
 }
 
 export function gapOf(plan: Plan): number {
-  return Number(levelOf(plan).gap);
+  return Number(searchedLevelOf(plan).gap);
 }
 
 /**

@@ -11,8 +11,8 @@ export type PodSizes = ReadonlyMap<number, number>;
 /** The gap on a node with this capacity. */
 export type Gap = (capacity: number) => number;
 
-/** The share of the lost pods that may find no gap. Whole nodes leave about half of that in practice. */
-const STRANDED = 0.02;
+/** The share of the lost pods that may find no gap. The worst place then stays near 2 % in a large cluster. */
+const STRANDED = 0.015;
 /** Nodes whose gaps are below this share of their capacity count as one size, because they differ little. */
 const SMALL_GAP = 1 / 64;
 /** Large pods count as at least this share of all requests, because smaller ones follow them onto the larger nodes. */
@@ -55,6 +55,23 @@ export function gapEstimates(sizes: PodSizes, capacities: Iterable<number>, plac
       return (usual - (usual - own) / Math.max(LEAST_LARGE_SHARE, largeShare)) * capacity;
     }),
   );
+}
+
+/**
+ * Without the pods that are too large for any node, once rollouts have spread the others and before any is lost.
+ * @param rooms what each node has for these pods
+ */
+export function fittingOnceSettled(sizes: PodSizes, rooms: readonly number[]): PodSizes {
+  const largest = rooms.reduce((a, b) => Math.max(a, b), 0);
+  const all = sum(rooms);
+  const meanFill = totalOf(sizes, (size) => size) / all;
+  const fits = (request: number): boolean => {
+    // Where such pods are few, each fills a node of its own, and the smaller ones share the rest.
+    const rest = all - largest * totalOf(sizes, (size) => Number(size >= request));
+    const fill = rest > 0 ? totalOf(sizes, (size) => (size < request ? size : 0)) / rest : meanFill;
+    return request <= largest * (1 - Math.min(fill, meanFill));
+  };
+  return new Map(sizes.entries().filter(([request]) => fits(request)));
 }
 
 /** The greatest common divisor of the requests. No pod can use the remainder of a node's room. */

@@ -1,4 +1,5 @@
 import type { ComponentChild, JSX } from 'preact';
+import { openLevel } from '../../../src/model/options/objective.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { PlaceLevel } from '../../../src/model/snapshot/reserve.ts';
 import { isReplicatedOnly } from '../../../src/model/snapshot/restarts.ts';
@@ -21,6 +22,7 @@ import {
   gapInMoney,
   gatheringCaveat,
   idleCondition,
+  marginCondition,
   otherShares,
   statedResources,
 } from '../../../src/planning/report/wording.ts';
@@ -180,6 +182,13 @@ export function Summary({
   );
 }
 
+function atStakeText(plan: Report['plan']): string {
+  const atStake = gapInMoney(plan);
+  const withinMargin = marginCondition(openLevel(plan.objective.levels));
+  if (atStake) return `. The best plan${withinMargin} is ${atStake}`;
+  return withinMargin && `. No plan${withinMargin} is better`;
+}
+
 function Figures({ report, isOutdated }: Pick<SummaryProps, 'isOutdated'> & { report: Report }): JSX.Element {
   const { plan, cluster, monthlySaving, monthlyBill, savedPercent, currency, isEstimated } = report;
   const { objective, downtime } = plan;
@@ -192,7 +201,6 @@ function Figures({ report, isOutdated }: Pick<SummaryProps, 'isOutdated'> & { re
     })),
     ...otherShares(cluster),
   ];
-  const atStake = gapInMoney(plan);
   const costsMore = monthlySaving.startsWith('-');
   const label = `${costsMore ? 'Extra cost' : 'Saving'} per month${isOutdated ? ', when planned' : ''}`;
   return (
@@ -215,7 +223,7 @@ function Figures({ report, isOutdated }: Pick<SummaryProps, 'isOutdated'> & { re
         <Stat label="Gap to the best plan" value={gapOf(plan)}>
           {plan.status === 'optimal' ? 'Proved optimal' : 'Not proved optimal'}
           {plan.stoppedBy === 'stopped' && ', because the search was stopped'}
-          {atStake && `. The best plan is ${atStake}`}
+          {atStakeText(plan)}
           {gatheringCaveat(plan)}
           {idleCondition(plan, report.reader)}
           {sparedRestartsText(plan)}

@@ -1,3 +1,4 @@
+import { openLevel } from '../../../src/model/options/objective.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { formatAmount, percent, roughly } from '../../../src/planning/report/wording.ts';
 
@@ -36,7 +37,7 @@ export function age(seconds: number): string {
 /** The gap of the first objective that is not proved. */
 export function gapOf({ status, objective }: Pick<Plan, 'status' | 'objective'>): string {
   if (status === 'infeasible' || status === 'unknown') return status;
-  const open = objective.levels.find(({ gap }) => Number(gap) > 0);
-  if (status === 'optimal' || !open) return '0 %';
+  const open = openLevel(objective.levels);
+  if (status === 'optimal' || !open || Number(open.gap) === 0) return '0 %';
   return `≤ ${percent(open.gap)}${open.name === 'weighted' ? '' : ` (${open.name})`}`;
 }

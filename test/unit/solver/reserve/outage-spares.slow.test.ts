@@ -96,8 +96,8 @@ test('a large cluster keeps even zones, which strand hardly any pod', async () =
     (_, z) => nodesAfter(snapshot, made).filter((name) => name[0] === 'abc'[z]).length,
   );
   expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(4);
-  expect(Number(made.objective.levels[0].gap)).toBeLessThanOrEqual(0.1);
-  expect(strandedShare(snapshot, made)).toBeLessThanOrEqual(0.0125);
+  expect(Number(made.objective.levels[0].withinMargin?.gap)).toBeLessThanOrEqual(0.01);
+  expect(strandedShare(snapshot, made)).toBeLessThanOrEqual(0.02);
 });
 
 test('a job, which stores its state between the stages of the balance, keeps the same spares', async () => {
@@ -113,10 +113,10 @@ test('rented room strands as few', async () => {
   const snapshot = drawn(40, 0.75, 2);
   const made = await plan(snapshot, { reserve, repair: true, openable: offers(40) });
   expect([made.unmet, made.opened?.length]).toEqual([[], expect.toSatisfy((count: number) => count > 10)]);
-  expect(strandedShare(snapshot, made)).toBeLessThanOrEqual(0.0125);
+  expect(strandedShare(snapshot, made)).toBeLessThanOrEqual(0.02);
 });
 
-test("a report says that part of the gap is the scheduler's margin", async () => {
+test('a report states the gap within the margin', async () => {
   const { facts } = await report(drawn(10, 0.35, 3), { reserve, workLimit: 100_000 });
-  expect(facts[0]).toMatch(/gap at most .* margin for the scheduler/);
+  expect(facts[0]).toMatch(/gap at most .* within the margin for an outage/);
 });

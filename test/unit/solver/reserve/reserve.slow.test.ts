@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest';
 import { resilienceOf } from '../../../../src/model/advice/resilience.ts';
 import { checkPlan } from '../../../../src/model/check/index.ts';
+import { levelsWithinMargin } from '../../../../src/model/options/objective.ts';
 import { DEFAULT_WORK_LIMIT, type Options, resolveOptions } from '../../../../src/model/options.ts';
 import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
 import { withShortOutages } from '../../../../src/model/request/short-outages.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
+import { toProblem } from '../../../../src/model/to-problem.ts';
 import { EXCHANGES } from '../../../../src/solver/auto/tuning.ts';
 import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { fleetMargin, lackIn } from '../../../../src/solver/reserve/outage-margin.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../../generate/fleet.ts';
 import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
@@ -194,7 +197,16 @@ test('no bound is above the optimum that has room to lose a zone', { timeout: 60
     const plan = await planOf(snapshot, { ...options, workLimit: 20_000_000 });
     const optimum = reservedOptimum(snapshot, options);
     expect(valuesOf(plan, 'bound')[0], `seed ${seed}`).toBeLessThanOrEqual(optimum);
-    if (valuesOf(plan, 'value')[0] <= optimum) exact += 1;
+    const problem = toProblem(snapshot, resolveOptions(snapshot, options));
+    const withinMargin = reservedOptimum(snapshot, options, (staying) => {
+      const nodes = [...problem.nodeNames.keys()].filter(
+        (n) => problem.kept[n] || staying.has(problem.nodeNames[n]),
+      );
+      return fleetMargin(problem).every((row) => lackIn(row, nodes) <= 0);
+    });
+    const objective = { ...plan.objective, levels: levelsWithinMargin(plan.objective.levels) };
+    expect(valuesOf({ ...plan, objective }, 'bound')[0], `seed ${seed}`).toBeLessThanOrEqual(withinMargin);
+    if (valuesOf(plan, 'value')[0] <= withinMargin) exact += 1;
   }
   expect(exact).toBeGreaterThanOrEqual(0.9 * seeds);
 });

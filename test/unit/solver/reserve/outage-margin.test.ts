@@ -1,0 +1,88 @@
+import { describe, expect, test } from 'vitest';
+import { check, plan, report } from '../../../../client/library.ts';
+import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
+import { emptiedSparesText } from '../../../../src/planning/report/emptied-spares.ts';
+import { proofText } from '../../../../src/planning/report/wording.ts';
+import {
+  drawSettled,
+  fleetAfter,
+  floorOf,
+  rolled,
+  snapshotOf,
+  twinsOf,
+  worstOutage,
+} from '../../../generate/settled-fleet.ts';
+
+const reserve = { rollouts: true, nodeLoss: true, zoneLoss: true };
+const share = ({ pending, lost }) => pending / lost;
+
+test.each([
+  ['one size', { nodes: 60, load: 0.4 }],
+  ['two zones', { nodes: 40, load: 0.28, zones: 2 }],
+  ['mixed sizes', { nodes: 45, load: 0.4, types: ['small', 'medium', 'huge'] }],
+  ['mixed shapes', { nodes: 45, load: 0.4, types: ['medium', 'compute'] }],
+])('with %s, no pod moves for the margin, and the room outlasts rollouts', async (_, shape) => {
+  const fleet = drawSettled(11, { ...shape });
+  const made = await plan(snapshotOf(fleet), { reserve });
+  expect(Number(made.bill.savedPercent)).toBeGreaterThan(20);
+  const sources = new Set(made.slots.flatMap(({ moves }) => moves.map(({ from }) => from)));
+  expect([sources, made.reserve?.nodes]).toEqual([new Set(nodesToRemove(made)), []]);
+  expect(made.objective.moves).toBeLessThan(1.05 * floorOf(fleet, made));
+  const settled = rolled(fleetAfter(fleet, made), 1);
+  expect(share(worstOutage(settled))).toBeLessThan(0.025);
+  expect((await plan(snapshotOf(settled), { reserve })).objective.moves).toBe(0);
+});
+
+describe('a fleet that has just the margin', async () => {
+  const fleet = drawSettled(14, { nodes: 24, load: 0.4 });
+  const made = await plan(snapshotOf(fleet), { reserve });
+  const tight = rolled(fleetAfter(fleet, made), 1);
+
+  test('states both gaps, and its screen shows the closer one', async () => {
+    const [{ gap, withinMargin }] = made.objective.levels;
+    expect([made.status, Number(gap) > 0.03, withinMargin?.gap]).toEqual(['feasible', true, '0']);
+    expect(proofText(made)).toMatch(/proved the best plan .* within the margin for an outage$/);
+    const { headline } = await report(snapshotOf(tight), { reserve, steps: ['none'] });
+    expect(headline).not.toMatch(/may save/);
+  });
+
+  test('fails the check with a gap that is not its bound’s', async () => {
+    const [level] = made.objective.levels;
+    const levels = [{ ...level, withinMargin: { bound: level.bound, gap: '0' } }];
+    const { violations } = await check(snapshotOf(fleet), {
+      ...made,
+      objective: { ...made.objective, levels },
+    });
+    expect(violations.map(({ subject }) => subject)).toEqual(['/objective/levels/0/withinMargin/gap']);
+  });
+
+  test('is drained all the same, and then loses no other node', async () => {
+    const nodes = [tight.hosts[0].name];
+    const drained = await plan(snapshotOf(tight), { reserve, drain: { nodes } });
+    expect([drained.unmet, nodesToRemove(drained)]).toEqual([[], nodes]);
+  });
+
+  test('keeps the margin while new nodes replace half of it', async () => {
+    const nodes = tight.hosts.flatMap(({ name }, at) => (at % 2 === 0 ? name : []));
+    const drained = await plan(snapshotOf(tight), { reserve, drain: { nodes }, openable: twinsOf(tight, 1) });
+    expect(drained.unmet).toEqual([]);
+    expect(fleetAfter(tight, drained).hosts).toHaveLength(tight.hosts.length);
+  });
+});
+
+test('a repair that rents room rents the margin too', async () => {
+  const fleet = drawSettled(12, { nodes: 45, load: 0.75 });
+  const made = await plan(snapshotOf(fleet), { reserve, repair: true, openable: twinsOf(fleet, 1) });
+  expect(made.unmet).toEqual([]);
+  expect(share(worstOutage(rolled(fleetAfter(fleet, made), 1)))).toBeLessThan(0.025);
+});
+
+test('the screen counts the emptied nodes that stay billed', () => {
+  const slots = [{ moves: [{ from: 'a' }, { from: 'b' }] }];
+  const text = (...names) =>
+    emptiedSparesText({ slots, reserve: { nodes: names.map((node) => ({ node })) } });
+  expect(text('a', 'idle')).toBe(
+    'The plan also empties 1 node that must stay for the reserve, and is still billed',
+  );
+  expect(text('idle')).toBe('');
+});
