@@ -56,6 +56,21 @@ export function withStatedPins(reported: Snapshot, last: Snapshot): Snapshot {
   };
 }
 
+/** The workloads and nodes of an upload that a person has pinned in the last snapshot, and that it leaves free. */
+export function liftedPins(next: Snapshot, last: Snapshot): string[] {
+  const pinned = withStatedPins(next, last);
+  const movable = (workload: Workload): number =>
+    workload.movable === false ? -1 : replicasOf(workload).filter((replica) => replica.movable).length;
+  return [
+    ...next.workloads
+      .filter((each, w) => each !== pinned.workloads[w] && movable(each) > movable(pinned.workloads[w]))
+      .map(workloadKey),
+    ...next.nodes
+      .filter(({ removable }, n) => removable !== false && pinned.nodes[n].removable === false)
+      .map(({ name }) => `the node ${name}`),
+  ];
+}
+
 /** A person's pins on the nodes and workloads that an upload lacks. They hold again when those return. */
 export type DormantPins = Pick<Snapshot, 'nodes' | 'workloads'>;
 

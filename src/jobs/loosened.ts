@@ -1,5 +1,5 @@
 /** Checks a deployment's plan against the safeguards that its request has changed. */
-import { brokenSafeguards } from '../approval/loosened.ts';
+import { brokenGuards } from '../approval/loosened.ts';
 import type { Options } from '../model/options.ts';
 import { parseStoredPlan } from '../model/upgrade/plan.ts';
 import { planOfJob, setLoosened } from '../store/deployment-plans.ts';
@@ -36,7 +36,7 @@ export async function narrowLoosened(
     snapshot: await latestSnapshot(store, { ...known, snapshot: planned }),
     options: stated ? JSON.parse(stated) : options,
   };
-  const broken = brokenSafeguards(
+  const broken = brokenGuards(
     parseStoredPlan(text),
     asked,
     JSON.parse(standing),

@@ -1,13 +1,16 @@
 /** What an upload keeps of the facts that a person has stated before. */
+
 import {
   type DormantPins,
   dormantPins,
+  liftedPins,
   withAgentCodes,
   withDormant,
   withStatedFacts,
   withStatedPins,
 } from '../../approval/keep-stated.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import { someOf } from '../../model/values/prose.ts';
 import { type KnownDeployment, latestSnapshot } from '../../store/deployments.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
 import { validate } from '../http/body.ts';
@@ -17,7 +20,7 @@ import { readUpload } from './option-changes.ts';
 export type Uploader = 'executor' | 'agent' | 'person';
 
 /**
- * @returns the snapshot to store, and the pins that it has no place for
+ * @returns the snapshot to store, the pins that it has no place for, and the names of those that it lifts
  * @throws RequestProblem if the upload contradicts the stated facts
  */
 export async function keepingStated(
@@ -25,7 +28,7 @@ export async function keepingStated(
   before: KnownDeployment | undefined,
   given: Snapshot,
   uploader: Uploader,
-): Promise<{ snapshot: Snapshot; dormant: string | null }> {
+): Promise<{ snapshot: Snapshot; dormant: string | null; lifted?: string[] }> {
   const hasPins = before?.snapshot.hasStatedPins !== 0 || before.deployment.dormantPins !== null;
   if (!before || (!hasPins && uploader !== 'executor')) return { snapshot: given, dormant: null };
   const stored = await latestSnapshot(store, before);
@@ -36,8 +39,18 @@ export async function keepingStated(
   const pins = withDormant(last, earlier);
   const left = dormantPins(given, pins, uploader === 'person');
   const dormant = left ? JSON.stringify(left) : null;
-  if (uploader === 'person') return { snapshot: given, dormant };
+  if (uploader === 'person') return { snapshot: given, dormant, lifted: liftedPins(given, pins) };
   if (uploader === 'agent') return { snapshot: withStatedPins(given, pins), dormant };
   const snapshot = withStatedPins(withStatedFacts(given, last), pins);
   return { snapshot: validate({ snapshot }, readUpload).snapshot, dormant };
+}
+
+/** Enough characters for some dozens of names. */
+const NAMES_LENGTH = 1_000;
+
+export function liftedPinWarnings(names: readonly string[] = []): string[] {
+  if (names.length === 0) return [];
+  return [
+    `This upload lifts the pins of ${someOf(names, NAMES_LENGTH)}. To keep them, state them in each upload, or store them as the options exclude and keep.`,
+  ];
 }

@@ -5,7 +5,7 @@ import { withExistingNames } from '../options/existing.ts';
 import { goalOf, serves } from '../options/goals.ts';
 import { withOutagesFor } from '../options/inherit.ts';
 import { evacuatedNodes, withDrainedNames } from '../options/node-choice.ts';
-import { type Purpose, withRole } from '../options/roles.ts';
+import { isLimiting, withRole } from '../options/roles.ts';
 import { resolveExclusion, withWholeOwners } from '../options/taking-part.ts';
 import { Options } from '../options.ts';
 import type { PlanRequest } from '../read-request.ts';
@@ -61,12 +61,10 @@ export const AgentLimits = z
   .meta({ id: 'AgentLimits', description: 'What the agent of a deployment allows its plans.' });
 export type AgentLimits = z.infer<typeof AgentLimits>;
 
-const LIMITING: readonly Purpose[] = ['limit', 'balance', 'removal', 'threshold'];
-
 /** The options that bind the plans of others. Permissions are left out, because an approval policy would refuse them. */
 export function limitsAmong({ typesPerGroup, ...options }: Options): Options {
   return {
-    ...withRole(options, ({ purpose }) => LIMITING.includes(purpose)),
+    ...withRole(options, isLimiting),
     ...(typesPerGroup !== undefined && { typesPerGroup }),
   };
 }
@@ -110,7 +108,7 @@ export function withinLimits(
 
 /**
  * The asked options take precedence, but cannot lift the agent's `include`, `exclude`, `keep` or limit on moves.
- * Only a drain lifts `keep`.
+ * Only a drain lifts `keep`. A budget that they do not name stays the agent's.
  * @param snapshot needed to keep both sides' `include`
  */
 export function overAgentOptions(asked: Options, own: Options, snapshot?: Snapshot): Options {
@@ -122,6 +120,7 @@ export function overAgentOptions(asked: Options, own: Options, snapshot?: Snapsh
   return {
     ...own,
     ...asked,
+    ...(own.budgets && { budgets: { ...own.budgets, ...asked.budgets } }),
     ...excluding(asked.exclude, own.exclude, notIncluded),
     ...(own.keep && { keep: { nodes: kept.filter((name) => !asked.drain?.nodes.includes(name)) } }),
     ...(own.maxMoves !== undefined && { maxMoves: Math.min(own.maxMoves, asked.maxMoves ?? Infinity) }),

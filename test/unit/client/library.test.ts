@@ -29,3 +29,13 @@ test('invalid input throws one error class, with pointers', async () => {
   expect(() => toSnapshot(list(big))).toThrow('the dump has no Pods');
   expect(() => toSnapshot(list(big, web), { nodePrices: { big: 'free' } })).toThrow('/nodePrices/big');
 });
+
+test("options lie over a saved request's budgets field by field", async () => {
+  const snapshot = {
+    nodes: [{ name: 'a', allocatable: {} }],
+    workloads: [{ name: 'w', requests: {}, replicas: { a: 3 } }],
+  };
+  const saved = { snapshot, options: { budgets: { workloadPerSlot: 1 } } };
+  const { options } = await plan(saved, { budgets: { replicasPerSlot: 2 } });
+  expect(options.budgets).toEqual({ replicasPerSlot: 2, workloadPerSlot: 1 });
+});

@@ -1,0 +1,175 @@
+import { describe, expect, test } from 'vitest';
+import { isLimiting, ROLES, roleOf } from '../../../../src/model/options/roles.ts';
+import { Options } from '../../../../src/model/options.ts';
+import { AGENT, deploymentClient } from './client.ts';
+import { LIMIT_CASES } from './limit-cases.ts';
+import { QUICK } from './shop.ts';
+
+let deployments = 0;
+
+async function automatic(snapshot: object, stored: object) {
+  const client = deploymentClient(`limits-${deployments++}`);
+  await client.upload({ snapshot, options: { ...QUICK, ...stored } });
+  await client.ask('PUT', '/approval-policy', { automatic: true, allowRecreate: true });
+  const decided = async (options: object, headers = {}) => {
+    const path = await client.plan({ options }, headers);
+    const { state, plan, job } = await client.ask('GET', path);
+    return { state, plan, job, loosened: (await client.ask('GET', `${path}/review`)).loosened };
+  };
+  return { ...client, decided };
+}
+
+const GUARDED = Object.keys(ROLES).filter((name) => name in Options.shape && roleOf(name).guard);
+const OTHER = { workLimit: 19_000 };
+
+describe.each(GUARDED)('the stored %s', (name) => {
+  const { snapshot, stored, looser } = LIMIT_CASES[name];
+
+  test('outlasts a request that names another option, on every route', async () => {
+    const { ask, decided, upload, finishJobs } = await automatic(snapshot, stored);
+    const { plan, job } = await decided({});
+    const rules = ({ options: { workLimit: _, from: __, ...options } }: typeof plan) => options;
+    const requested = await decided(OTHER);
+    const question = await ask('POST', '/reports', { options: OTHER, steps: ['none'] });
+    const retry = await ask('POST', `//v1/jobs/${job}/retry`, { options: OTHER });
+    await finishJobs();
+    const retried = await ask('GET', `//v1/jobs/${retry.id}`);
+    for (const each of [requested, question, retried]) expect(rules(each.plan)).toEqual(rules(plan));
+    expect(requested.loosened).toBeUndefined();
+    await upload({ snapshot, options: OTHER });
+    const limits = Object.entries(stored).filter(([option]) => isLimiting(roleOf(option)));
+    expect(await ask('GET', '/options')).toEqual({ ...Object.fromEntries(limits), ...OTHER });
+  });
+
+  test('makes a plan that breaks it wait for a person, unless the agent has asked for it', async () => {
+    const { decided } = await automatic(snapshot, stored);
+    expect(await decided(looser)).toMatchObject({ state: 'proposed', loosened: [roleOf(name).guard] });
+    expect(await decided(looser, AGENT)).toMatchObject({ state: 'approved', loosened: undefined });
+  });
+
+  test('does not hold back a plan that leaves the change unused', async () => {
+    // Only the replica on a further node can move, and the node beside it has room.
+    const apart = {
+      location: 'annex',
+      allocatable: { cpu: 99, seats: 9 },
+      taints: [{ key: 'annex', effect: 'NoSchedule' }],
+    };
+    const guest = { requests: { seats: 1 }, priority: 100, tolerations: [{ operator: 'Exists' }] };
+    const { decided } = await automatic(
+      {
+        ...snapshot,
+        nodes: [
+          ...snapshot.nodes,
+          { name: 'y', pricePerHour: 1, ...apart },
+          { name: 'z', pricePerHour: 9, ...apart },
+        ],
+        workloads: [
+          ...snapshot.workloads.map((each) => ({ ...each, movable: false })),
+          { name: 'host', replicas: { y: 1 }, movable: false, ...guest },
+          { name: 'guest', replicas: { z: 1 }, ...guest },
+        ],
+      },
+      { ...stored, ...(name === 'include' && { include: { workloads: ['guest'] } }) },
+    );
+    const change = name === 'include' ? { include: {} } : looser;
+    expect(await decided(change)).toMatchObject({ state: 'approved', loosened: undefined });
+  });
+});
+
+const {
+  budgets: BUDGETS,
+  keepRoom: ROOM,
+  latencyIn: ORDER,
+  maxDowntime: DOWNTIME,
+  pools: POOLS,
+} = LIMIT_CASES;
+
+test('a further budget keeps the stored one, in a plan, a question, a retry and an upload', async () => {
+  const { ask, decided, upload, finishJobs } = await automatic(BUDGETS.snapshot, BUDGETS.stored);
+  const options = { budgets: { nodesPerSlot: 1 } };
+  const both = { nodesPerSlot: 1, workloadPerSlot: 1 };
+  const { job } = await decided({});
+  const { state, plan } = await decided(options);
+  expect([state, plan.slots.length, plan.options.budgets]).toEqual(['approved', 3, both]);
+  expect((await ask('POST', '/reports', { nodesPerSlot: 1 })).plan.options.budgets).toEqual(both);
+  const retry = await ask('POST', `//v1/jobs/${job}/retry`, { options });
+  await finishJobs();
+  expect((await ask('GET', `//v1/jobs/${retry.id}`)).plan.options.budgets).toEqual(both);
+  await upload({ snapshot: BUDGETS.snapshot, options });
+  expect((await ask('GET', '/options')).budgets).toEqual(both);
+});
+
+test("a request's budget keeps the agent's others", async () => {
+  const { ask, decided } = await automatic(BUDGETS.snapshot, {});
+  await ask('PUT', '/agent-limits', { options: BUDGETS.stored }, AGENT);
+  const { plan } = await decided({ budgets: { nodesPerSlot: 1 } });
+  expect(plan.options.budgets).toEqual({ nodesPerSlot: 1, workloadPerSlot: 1 });
+});
+
+test('a narrower include narrows', async () => {
+  const { decided } = await automatic(BUDGETS.snapshot, { include: { namespaces: ['default'] } });
+  expect((await decided({ include: { workloads: ['db'] } })).plan.slots).toEqual([]);
+});
+
+test('two loosened options do not hide each other', async () => {
+  const snapshot = { ...ORDER.snapshot, calls: [{ from: 'web', to: 'db', stress: '1M' }] };
+  const { decided } = await automatic(snapshot, { ...ORDER.stored, keepLatency: true });
+  expect((await decided({ keepLatency: false, latencyIn: 'end' })).loosened).toEqual(['latency']);
+});
+
+test('the default keepRoom is guarded, but gives way to a drain', async () => {
+  const { decided } = await automatic(ROOM.snapshot, {});
+  expect((await decided(ROOM.looser)).loosened).toEqual(['keepRoom']);
+  expect((await decided({ ...ROOM.looser, drain: { nodes: ['b'] } })).state).toBe('approved');
+});
+
+test('a request that withdraws restarts together with their limit is approved', async () => {
+  const { decided } = await automatic(BUDGETS.snapshot, { allowRecreate: true, maxDowntime: 2 });
+  expect((await decided({ allowRecreate: false, maxDowntime: 0 })).state).toBe('approved');
+});
+
+describe('an upload with options', () => {
+  test('keeps and names the limits that it omits, and drops the permissions with their limits', async () => {
+    const stored = { exclude: { workloads: ['web'] }, allowRecreate: true, maxDowntime: 1, repair: true };
+    const { ask, upload } = await automatic(DOWNTIME.snapshot, stored);
+    const { warnings } = await upload({ snapshot: DOWNTIME.snapshot, options: { maxMoves: 5 } });
+    expect(await ask('GET', '/options')).toEqual({ exclude: stored.exclude, maxMoves: 5 });
+    expect(warnings).toEqual([
+      expect.stringContaining('which stay: exclude.workloads.'),
+      'The upload removes these stored limits: maxDowntime.',
+    ]);
+    await ask('PUT', '/options', { maxMoves: 4 });
+    expect(await ask('GET', '/options')).toEqual({ maxMoves: 4 });
+  });
+
+  test('drops a minimum that only its offers could reach, and a least saving beside a drain', async () => {
+    const labels = { pool: 'new' };
+    const openable = [{ name: 'p', count: 1, pricePerHour: 1, allocatable: { cpu: 1 }, labels }];
+    const pools = [...(POOLS.stored.pools ?? []), { name: 'new', selector: labels, minimum: 1 }];
+    const { ask, upload } = await automatic(POOLS.snapshot, { openable, pools, minimumSaving: { plan: 1 } });
+    const options = { drain: { nodes: ['a'] } };
+    await upload({ snapshot: POOLS.snapshot, options });
+    expect(await ask('GET', '/options')).toEqual({ ...POOLS.stored, ...options });
+  });
+
+  test('is not refused for a stored minimum that the cluster has fallen below', async () => {
+    const { ask, upload } = await automatic(BUDGETS.snapshot, {
+      pools: [{ name: 'all', selector: {}, minimum: 3 }],
+    });
+    await upload({ snapshot: POOLS.snapshot, options: OTHER });
+    expect((await ask('GET', '/options')).pools).toHaveLength(1);
+  });
+});
+
+test("an upload names the person's pins that it lifts", async () => {
+  const { nodes, workloads } = DOWNTIME.snapshot;
+  const pinned = {
+    nodes: nodes.map((node) => ({ ...node, removable: node.name !== 'b' })),
+    workloads: workloads.map((each) => ({ ...each, movable: false })),
+  };
+  const { upload } = await automatic(pinned, {});
+  expect((await upload(pinned)).warnings).toBeUndefined();
+  expect((await upload({ nodes, workloads })).warnings).toEqual([
+    expect.stringContaining('lifts the pins of default/web, the node b.'),
+  ]);
+});
