@@ -1040,6 +1040,12 @@ export const FINDINGS = {
     rank: 'note',
     traits: ['of-dump'],
   },
+  'placeholder-room': {
+    meaning: 'The room for an outage also covers pods of negative priority, which would give way.',
+    concerns: 'plan',
+    rank: 'note',
+    traits: ['report-only'],
+  },
   'left-to-karpenter': {
     meaning: 'Karpenter can drain nodes that Restow cannot empty.',
     concerns: 'plan',

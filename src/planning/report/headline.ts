@@ -130,7 +130,8 @@ function outlook({ steps, currency, isEstimated }: Figures): string {
   return `. The step "${title}" saves ${isEstimated || step?.isEstimated ? 'about ' : ''}${roughly(monthlySaving)} ${currency} a month${condition ? `, if ${condition}` : ''}`;
 }
 
-const KEEPERS: Partial<Record<string, string>> = {
+/** What keeps the nodes with each `reasonCode`. Their number follows. */
+export const KEEPERS: Partial<Record<string, string>> = {
   pin: 'pods that cannot move keep',
   excluded: 'pods that the settings exclude keep',
   minimum: 'node group minimums keep',

@@ -26,6 +26,10 @@ const SETTINGS: Readonly<Record<string, Record<Reader, string>>> = {
   '--headroom': { page: labelled('headroom'), agent: 'planning.headroom' },
   '--hold-locations': { page: labelled('holdLocations'), agent: 'planning.holdLocations: true' },
   '--ignore-pending': { page: labelled('keepRoom', 'off'), agent: 'planning.keepRoom: false' },
+  '--ignore-priority-below $': {
+    page: labelled('ignorePriorityBelow', '$'),
+    agent: 'planning.ignorePriorityBelow: $',
+  },
   '--keep $': { page: labelled('keep', '$'), agent: 'planning.keep: [$]' },
   '--keep': { page: labelled('keep'), agent: 'planning.keep' },
   '--keep-latency': { page: labelled('keepLatency'), agent: 'planning.keepLatency: true' },

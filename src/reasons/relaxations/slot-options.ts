@@ -5,6 +5,7 @@ import { evacuatedNodes } from '../../model/options/node-choice.ts';
 import { DEFAULT_KEEP_SPREAD, resolveOptions } from '../../model/options.ts';
 import type { PlanRequest } from '../../model/read-request.ts';
 import { byName, countsOf } from '../../model/snapshot/placement.ts';
+import { outageLevels, type ReserveParts } from '../../model/snapshot/reserve.ts';
 import { counted } from '../../model/values/counted.ts';
 import { type RelaxableRule, relaxByOption } from '../relaxable-rule.ts';
 
@@ -105,8 +106,15 @@ export const reserve: RelaxableRule = {
     snapshot,
     options: subjects.has('reserve') ? { ...options, reserve: 'none' } : options,
   }),
-  words: () => 'the cluster must keep room for rollouts, the loss of a node or a scale-up (reserve)',
+  words: ({ options }) => `the cluster must keep room for ${largestEventOf(reserveIn(options))} (reserve)`,
 };
+
+/** The largest part of a reserve usually covers the others, so it is the one that keeps nodes. */
+function largestEventOf(parts: ReserveParts = {}): string {
+  const level = outageLevels(parts).at(-1) ?? (parts.nodeLoss && 'node');
+  const events = [level && `a ${level}'s loss`, parts.scaleUp && 'a scale-up'].filter(Boolean);
+  return events.join(' and for ') || 'rollouts';
+}
 
 /** Relaxing removes the pool's minimum. */
 export const poolMinimum: RelaxableRule = {

@@ -3,6 +3,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { counted } from '../../../src/model/values/counted.ts';
 import { blockerText } from '../../../src/planning/report/blockers.ts';
 import type { Report, ReportNode, ReportPod, Size } from '../../../src/planning/report/format.ts';
+import { pricedStayingText } from '../../../src/planning/report/staying.ts';
 import { monthlyAmount } from '../../../src/planning/report/wording.ts';
 import { amount, number } from '../ui/format.ts';
 import { List, Table } from '../ui/parts.tsx';
@@ -95,6 +96,9 @@ export function NodePanel({
       />
       <h3>{headingOf(node, report)}</h3>
       {node.reason && <p>It stays because {node.reason}.</p>}
+      {report.staying?.reserve && ['other', 'no-room'].includes(node.reasonCode ?? '') && (
+        <p>{pricedStayingText(report)}.</p>
+      )}
       {!node.reason && arriving > 0 && <p>It receives {counted(arriving, 'pods')} from other nodes.</p>}
       {node.outcome === 'kept' && (
         <>

@@ -4,6 +4,7 @@ import { sentence, someOf } from '../../../src/model/values/prose.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { lastingLosses } from '../../../src/planning/report/outages.ts';
 import { figureText } from '../../../src/planning/report/price-setting.ts';
+import { zoneRoomPrice } from '../../../src/planning/report/staying.ts';
 import { anyLevel } from '../ui/format.ts';
 import { Card, OfferButton, Table } from '../ui/parts.tsx';
 import type { SummaryProps } from './summary.tsx';
@@ -30,6 +31,7 @@ export function Outages({
   isLoading,
   isOutdated,
   today,
+  offerOptions,
   offerOutageRoom,
 }: SummaryProps & { report: Report }): JSX.Element | null {
   const { resilience, plan, currency } = report;
@@ -43,10 +45,20 @@ export function Outages({
     ? `The whole reserve costs ${perMonth(resilience)}`
     : "In this plan's bill";
   const unoffered = offerOutageRoom ? 'Not possible with these options' : 'Not priced';
+  const priceOfKept = (level: Level['level']): ComponentChild => {
+    const ofZone = level === 'zone' && zoneRoomPrice(report);
+    if (!ofZone) return ofReserve;
+    return (
+      <span class="row">
+        {ofZone.text}
+        <OfferButton onClick={offerOptions?.(ofZone.step.options)}>Plan without this room</OfferButton>
+      </span>
+    );
+  };
   const price = (one: Level): ComponentChild => {
     const { level, before, after } = one;
     const isReserved = outageLevels(reserve).includes(level);
-    if (after.length === 0) return isReserved ? ofReserve : 'No extra cost';
+    if (after.length === 0) return isReserved ? priceOfKept(level) : 'No extra cost';
     if (statedLevels(reserve).includes(level) && repair) return 'This plan could not rent it';
     // A reserve alone keeps only the room that the cluster has, and that no drain or growth takes.
     const rents = Boolean(isReserved || before.length > 0 || makeRoom || drain?.nodes.length);

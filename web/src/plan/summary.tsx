@@ -14,6 +14,7 @@ import { latencyObstacles, latencyRemedies } from '../../../src/planning/report/
 import { withLabels } from '../../../src/planning/report/page-phrases.ts';
 import { existingFaults } from '../../../src/planning/report/resilience.ts';
 import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
+import { pricedStayingText } from '../../../src/planning/report/staying.ts';
 import { usedUpText } from '../../../src/planning/report/used-up-pools.ts';
 import {
   ADDED_TRAFFIC,
@@ -123,6 +124,7 @@ export function Summary({
       </div>
       <BeforeAfter report={report} />
       <div class="notes">
+        {report.staying && <p>{pricedStayingText(report)}.</p>}
         {latencyRemedies(report).map(({ text, action, options }) => (
           <p key={action} class="row">
             {sentence(text)}
