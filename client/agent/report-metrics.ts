@@ -71,12 +71,12 @@ export function reportMetrics(figures: Figures, now: number): Metric[] {
     gauge(
       'baseline_bill_per_hour',
       'The mean bill before the first run, against which the realized saving is measured.',
-      [money, bills?.baseline.perHour],
+      [money, bills?.baseline.currency === currency ? bills?.baseline.perHour : undefined],
     ),
     gauge('baseline_timestamp_seconds', 'Unix time of the baseline.', [{}, bills && bills.since / 1000]),
     gauge(
       'realized_saving_per_hour',
-      "The baseline less the mean bill since the last run. It includes changes in load and the autoscaler's own savings.",
+      "The baseline less the mean bill of whole days since a run. It includes changes in load and the autoscaler's own savings.",
       [money, realized?.perHour],
     ),
     gauge('realized_saving', 'The realized saving, summed over time.', [money, realized?.total]),

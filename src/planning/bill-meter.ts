@@ -1,5 +1,5 @@
 /** Sums a changing hourly bill into the cost of each day. A bill holds until the next one is seen. Days are those of UTC. */
-import { formatMoney, money } from '../model/decimal.ts';
+import { formatMoney, maxBigint, minBigint, money } from '../model/decimal.ts';
 import {
   type Bill,
   hasSameNodeSource,
@@ -11,7 +11,7 @@ import {
 export const HOUR_MS = 3_600_000n;
 export const DAY_MS = 86_400_000;
 /** A mean covers up to a week, so that it has each weekday once. */
-const MEAN_DAYS = 7;
+export const MEAN_DAYS = 7;
 /** How long a bill holds without an upload. Five weeks leave no gap between monthly uploads. */
 export const SILENT_DAYS = 35;
 
@@ -23,6 +23,9 @@ interface Span {
   readonly total: string;
   /** The part of `total` that traffic caused. */
   readonly traffic: string;
+  /** Its lowest and its highest hourly bill. Releases up to 0.19 did not store them. */
+  readonly least?: string | undefined;
+  readonly most?: string | undefined;
 }
 
 interface MeteredDay {
@@ -88,8 +91,15 @@ function withTime(spans: readonly Span[], { perHour, traffic, ...pricing }: Bill
     ms: (same?.ms ?? 0) + ms,
     total: add(same?.total, perHour),
     traffic: add(same?.traffic, traffic),
+    least: formatMoney(minBigint(money(perHour), same ? rangeOf(same).least : money(perHour))),
+    most: formatMoney(maxBigint(money(perHour), same ? rangeOf(same).most : 0n)),
   };
   return [...spans.filter((each) => each !== same), span];
+}
+
+function rangeOf({ least, most, total, ms }: Span): { least: bigint; most: bigint } {
+  const mean = BigInt(total) / BigInt(ms);
+  return least && most ? { least: money(least), most: money(most) } : { least: mean, most: mean };
 }
 
 /** A bill that has just got its missing prices is not averaged with those that lacked them. */
@@ -132,40 +142,67 @@ export function costOfDay(meter: Meter, day: number, now: number): { cost: strin
   };
 }
 
+export interface Mean {
+  readonly bill: Bill;
+  readonly days: number;
+  /** The highest bill less the lowest. */
+  readonly swing: bigint;
+  /** Whether its traffic is that of whole days too. */
+  readonly hasWholeTraffic: boolean;
+}
+
+/** The days in the week before `now` that have a bill for every hour. @param since days that began earlier do not count */
+export function wholeDays(meter: Meter, now: number, since = 0): MeteredDay[] {
+  return daysUntil(meter, now).filter(
+    ({ day, spans }) => day * DAY_MS >= since && sumOf(spans, 'ms') === BigInt(DAY_MS),
+  );
+}
+
+/** The mean of the last of these days whose nodes were priced alike throughout. */
+export function lastUniformDay(days: readonly MeteredDay[]): Bill | undefined {
+  const last = days.findLast(({ spans }) =>
+    spans.every(({ pricing }) => pricesNodesAlike(pricing, spans[0].pricing)),
+  );
+  return last && meanOf([last], { ...last.spans[last.spans.length - 1].pricing, perHour: '0' }).bill;
+}
+
 /**
- * The mean bill of the whole days in the week before `now` whose nodes were priced as they are in the last bill.
- * Traffic counts only for the time in which its prices had that bill's source.
- * @param baseline if the last bill and some days can be compared with it, only those days count. Otherwise a machine
+ * The mean bill of those days whose nodes were priced as they are in the bill `like`.
+ * @param baseline if that bill and some days can be compared with it, only those days count. Otherwise a machine
  * that stopped for a moment would give the whole week another source than a baseline of 0.18.
- * @param since days that began earlier do not count
  * @returns undefined without such a day
  */
-export function meanBill(
-  meter: Meter,
-  now: number,
-  baseline?: Pricing,
-  since = 0,
-): { bill: Bill; days: number } | undefined {
-  const { perHour: _, traffic: lastTraffic, ...last } = meter.latest;
-  const whole = daysUntil(meter, now).filter(
-    ({ day, spans }) =>
-      day * DAY_MS >= since &&
-      sumOf(spans, 'ms') === BigInt(DAY_MS) &&
-      spans.every(({ pricing }) => pricesNodesAlike(pricing, last)),
-  );
-  if (whole.length === 0) return undefined;
+export function meanBill(days: readonly MeteredDay[], like: Bill, baseline?: Pricing): Mean | undefined {
+  const alike = days.filter(({ spans }) => spans.every(({ pricing }) => pricesNodesAlike(pricing, like)));
+  if (alike.length === 0) return undefined;
   const isComparable = (pricing: Pricing): boolean => !baseline || hasSameNodeSource(baseline, pricing);
-  const comparable = whole.filter((day) => day.spans.every(({ pricing }) => isComparable(pricing)));
-  const days = isComparable(last) && comparable.length > 0 ? comparable : whole;
+  const comparable = alike.filter((day) => day.spans.every(({ pricing }) => isComparable(pricing)));
+  return meanOf(isComparable(like) && comparable.length > 0 ? comparable : alike, like);
+}
+
+/** The mean bill of today's hours up to `now`. Undefined if some have no bill, or are priced unlike the last. */
+export function meanOfToday(meter: Meter, now: number): Bill | undefined {
+  const today = daysUntil(meter, now).filter(
+    ({ day, spans }) => day === dayOf(now) && sumOf(spans, 'ms') === BigInt(now % DAY_MS),
+  );
+  return meanBill(today, meter.latest)?.bill;
+}
+
+/** Traffic counts only where its prices had the source of `like`: on whole days, or else for some hours. */
+function meanOf(days: readonly MeteredDay[], { perHour: _, traffic: lastTraffic, ...like }: Bill): Mean {
   const spans = days.flatMap((day) => day.spans);
   const nodes = (sumOf(spans, 'total') - sumOf(spans, 'traffic')) / sumOf(spans, 'ms');
-  const alike = spans.filter(({ pricing }) => hasSameTrafficSource(pricing, last));
+  const isAlike = ({ pricing }: Span): boolean => hasSameTrafficSource(pricing, like);
+  const ofWholeDays = days.flatMap((day) => (day.spans.every(isAlike) ? day.spans : []));
+  const alike = ofWholeDays.length > 0 ? ofWholeDays : spans.filter(isAlike);
   const traffic = alike.length > 0 ? sumOf(alike, 'traffic') / sumOf(alike, 'ms') : money(lastTraffic ?? 0);
-  const pricingsOf = (some: readonly Span[]): Pricing[] => [last, ...some.map(({ pricing }) => pricing)];
+  const pricingsOf = (some: readonly Span[]): Pricing[] => [like, ...some.map(({ pricing }) => pricing)];
   const bill = {
     ...joined(pricingsOf(spans), pricingsOf(alike)),
     perHour: formatMoney(nodes + traffic),
-    ...(last.hasTraffic && { traffic: formatMoney(traffic) }),
+    ...(like.hasTraffic && { traffic: formatMoney(traffic) }),
   };
-  return { bill, days: days.length };
+  const bills = spans.flatMap((span) => Object.values(rangeOf(span)));
+  const swing = bills.reduce((a, b) => maxBigint(a, b)) - bills.reduce((a, b) => minBigint(a, b));
+  return { bill, days: days.length, swing, hasWholeTraffic: ofWholeDays.length > 0 };
 }

@@ -1,11 +1,12 @@
 /** A deployment's bills and its realized saving over some days, such as a month. */
 
 import { z } from '@hono/zod-openapi';
-import { formatMoney, signedMoney } from '../../model/decimal.ts';
+import { formatMoney } from '../../model/decimal.ts';
 import { Amount, Money } from '../../model/values/amounts.ts';
 import type { Bill } from '../../planning/bill-format.ts';
+import { type BillHistory, heldUntil, todayOf } from '../../planning/bill-history.ts';
 import { costOfDay, DAY_MS, dayOf, type Meter, metered, SILENT_DAYS } from '../../planning/bill-meter.ts';
-import { type BillHistory, realizedSaving } from '../../planning/realized-saving.ts';
+import { assessSaving, totalUntil } from '../../planning/realized-saving.ts';
 import { BILL_DAYS } from '../../store/deployment-bills.ts';
 import { moment } from '../http/moments.ts';
 import { RequestProblem } from '../http/problem.ts';
@@ -35,6 +36,12 @@ const DailyBill = z
       .describe(
         'True if `cost` covers only a part of the day, as it does today and on the day of the first upload.',
       ),
+    isUncompared: z
+      .boolean()
+      .optional()
+      .describe(
+        'True if the day realizes nothing, because some of its hours cannot be compared with the baseline.',
+      ),
     unpricedNodes: z.int().describe('Nodes that the bill leaves out.'),
     isEstimated: z.boolean().optional().describe('True if the prices of nodes are estimated.'),
   })
@@ -50,7 +57,7 @@ export const SavingPeriod = z
       .describe('That of the last bill, and of both sums. Absent without a bill.'),
     promised: Money.optional().describe('What the applied plans promised for these days, as in `items`.'),
     realized: Amount.optional().describe(
-      'The part of `realized.total` that falls on these days. Absent if the stored bills do not reach back that far, or no day has a bill.',
+      'The part of `realized.total` that falls on these days. Absent if the stored bills do not reach back that far, no day has a bill, or these days cannot be compared with a baseline of one moment or in another currency.',
     ),
     days: z
       .array(DailyBill)
@@ -94,7 +101,7 @@ export function periodOf(
   const period = { from: dateOf(first), to: dateOf(last), days };
   if (currency === undefined) return period;
   const [start, end] = [first * DAY_MS, Math.min(now, (last + 1) * DAY_MS)];
-  const realized = days.length > 0 ? realizedBetween(ends, start, end, last) : undefined;
+  const realized = days.length > 0 ? realizedBetween(ends, start, end, last, currency) : undefined;
   return {
     ...period,
     currency,
@@ -115,12 +122,14 @@ function dailyBills(ends: readonly DayEnd[], first: number, last: number, now: n
     // A day without an upload has one bill throughout.
     const meter = end.day < day ? metered(undefined, end.bill, day * DAY_MS) : end.meter;
     const measured = meter && costOfDay(meter, day, now);
+    const history = end.history && heldUntil(end.history, Math.min(now, (day + 1) * DAY_MS - 1));
     return {
       date: dateOf(day),
       currency,
       perHour,
       ...(measured && { cost: measured.cost }),
       ...(measured?.isWhole === false && { isPartial: true }),
+      ...(history && todayOf(history).isSkipped && { isUncompared: true }),
       unpricedNodes: unpriced,
       ...(isEstimated && { isEstimated }),
     };
@@ -133,12 +142,24 @@ function realizedBetween(
   start: number,
   end: number,
   lastDay: number,
+  currency: string,
 ): bigint | undefined {
+  // The next day may be the first to show that the bill varies.
+  const isVarying = ({ day, history, meter }: DayEnd): boolean =>
+    day >= dayOf(start) &&
+    day <= lastDay + 1 &&
+    history !== undefined &&
+    assessSaving(history, history.at, meter).unknown === 'varying-bill';
   const totalAt = (time: number, day: number): { total: bigint; since: number } | undefined => {
     const { history, end: held = time } = ends.findLast((each) => each.day <= day) ?? {};
-    const total = history && realizedSaving(history, Math.min(time, held)).total;
-    return history && total ? { total: signedMoney(total), since: history.since } : undefined;
+    if (history?.baseline.currency === currency)
+      return { total: totalUntil(history, Math.min(time, held)), since: history.since };
+    const { other } = history ?? {};
+    return other?.baseline.currency === currency
+      ? { total: totalUntil(other, other.at), since: other.since }
+      : undefined;
   };
+  if (ends.some(isVarying)) return undefined;
   const atEnd = totalAt(end, lastDay);
   if (!atEnd) return ends.some(({ history }) => history && history.since < end) ? undefined : 0n;
   if (atEnd.since >= start) return atEnd.total;

@@ -116,5 +116,137 @@ test('days and baselines that an earlier release stored keep their values', asyn
   const { days } = await period(0, 2);
   expect(days).toMatchObject([{ perHour: '10' }, { perHour: '10' }, { perHour: '20' }]);
   expect(costs(days)).toEqual([undefined, 240, 360]);
+  // That baseline is a moment, so it serves again once the bill has been steady for a week.
+  clock.now += 8 * DAY;
   expect((await ask('GET', '/savings')).realized.billBefore).toBe('31');
+});
+
+/**
+ * Uploads a cluster that is busy from 7 to 19 UTC, from the first hour to the last. Each run removes one loose node.
+ * @param more what an hour's snapshot has besides
+ */
+async function cycle(hours: [first: number, last: number], runs: number[], more = (_hour: number) => ({})) {
+  const client = deploymentClient();
+  const load = busyFrom(7);
+  for (let hour = hours[0]; hour <= hours[1]; hour++) {
+    client.clock.now = START + hour * HOUR;
+    const isLoose = hour <= runs[0] || runs.includes(hour + 1) || runs.includes(hour);
+    if (hour === hours[0] || load(hour) !== load(hour - 1) || runs.includes(hour + 1))
+      await client.upload({ ...cluster(load(hour), isLoose), ...more(hour) });
+    if (!runs.includes(hour)) continue;
+    await client.run(await client.plan());
+    await client.upload({ ...cluster(load(hour)), ...more(hour) });
+  }
+  return { ...client, savings: () => client.ask('GET', '/savings') };
+}
+
+const evenings = (...days: number[]) => days.map((day) => 24 * day + 20);
+const ESTIMATED = { assumptions: { estimatedPrices: true } };
+const isBusy = (hour: number) => busyFrom(7)(hour) === 29;
+
+test('with a run each evening, the rate at noon is that of the whole days since the first run', async () => {
+  const { savings, overview } = await cycle([0, 6 * 24 + 12], evenings(2, 3, 4, 5));
+  const { realized } = await savings();
+  // The loose node is there for one hour of each day.
+  expect([realized.compared.days, Number(realized.perHour)]).toEqual([3, expect.closeTo(23 / 24)]);
+  expect(Number(realized.total)).toBe(4 + 3 * 23);
+  expect(Number((await overview()).realizedMonthlySaving)).toBeCloseTo(699.58);
+});
+
+test('before a whole day has passed, a varying bill has no rate, and its total covers the days that have ended', async () => {
+  const { savings, overview } = await cycle([0, 3 * 24 + 12], evenings(2));
+  const { realized, unknownSaving } = await savings();
+  expect([realized.perHour, realized.total, unknownSaving.reason]).toEqual([undefined, '4', 'no-whole-day']);
+  expect((await overview()).realizedMonthlySaving).toBeUndefined();
+});
+
+test.each([
+  ['at noon', [12]],
+  ['in the evening', [20]],
+  ['on every evening', evenings(0, 1, 2, 3)],
+])(
+  'a first run on the day of the first upload, %s, leaves a varying bill without a saving',
+  async (_, runs) => {
+    const { savings, period, overview } = await cycle([runs[0], 4 * 24], runs);
+    const { realized, unknownSaving } = await savings();
+    expect([realized, unknownSaving.reason]).toEqual([undefined, 'varying-bill']);
+    expect((await overview()).realizedMonthlySaving).toBeUndefined();
+    const { days, realized: ofDays } = await period(1, 3);
+    expect([days.length, ofDays]).toEqual([3, undefined]);
+  },
+);
+
+test('a steady cluster keeps the saving of a run on its first day, also if the node goes a day later', async () => {
+  const { clock, ask, upload, plan, run } = deploymentClient();
+  await upload(cluster(9, true));
+  await run(await plan());
+  await upload({ ...cluster(9), nodes: cluster(9, true).nodes });
+  for (const [hours, load] of [
+    [30, 9],
+    [40, 9.02],
+    [50, 9],
+  ]) {
+    clock.now = START + hours * HOUR;
+    await upload(cluster(load));
+  }
+  clock.now = START + 4 * DAY;
+  expect(Number((await ask('GET', '/savings')).realized.perHour)).toBeCloseTo((66 - 0.2) / 96);
+});
+
+test('days whose busy hours have estimated prices realize nothing, and say so', async () => {
+  const { savings, period } = await cycle([0, 6 * 24], evenings(1), (hour) =>
+    hour > 48 && isBusy(hour) ? ESTIMATED : {},
+  );
+  const { days, realized } = await period(2, 5);
+  expect([realized, days.map((day: { isUncompared?: true }) => day.isUncompared)]).toEqual([
+    '0',
+    Array(4).fill(true),
+  ]);
+  expect(await savings()).toMatchObject({
+    realized: { total: '4' },
+    unknownSaving: { reason: 'other-prices' },
+  });
+});
+
+test.each([
+  ['first', [2 * 24 + 12]],
+  ['later', [24 + 12, 2 * 24 + 12]],
+])('a %s run in hours with estimated prices does not cost the baseline of whole days', async (_, runs) => {
+  const isEstimated = (hour: number) => Math.floor(hour / 24) === 2 && isBusy(hour);
+  const { savings, period } = await cycle([0, 5 * 24 + 12], runs, (hour) =>
+    isEstimated(hour) ? ESTIMATED : {},
+  );
+  expect((await savings()).realized).toMatchObject({ billBefore: '21', perHour: '1', compared: { days: 2 } });
+  expect((await period(2, 4)).realized).toBe('48');
+});
+
+test('an upload in another currency pauses the sum, and only a run sets a new baseline', async () => {
+  const { clock, ask, upload, plan, run, period } = deploymentClient();
+  await upload(cluster(9, true));
+  clock.now += 2 * DAY;
+  await run(await plan());
+  await upload(cluster(9));
+  clock.now = START + 30 * DAY;
+  await upload({ ...cluster(9), currency: 'EUR' });
+  expect(await ask('GET', '/savings')).toEqual({
+    items: expect.anything(),
+    unknownSaving: expect.objectContaining({ reason: 'other-currency' }),
+  });
+  clock.now += HOUR / 10;
+  await upload(cluster(9));
+  clock.now = START + 37 * DAY;
+  expect([(await ask('GET', '/savings')).realized.perHour, (await period(0, 36)).realized]).toEqual([
+    '1',
+    '816',
+  ]);
+  await upload({ ...cluster(9, true), currency: 'EUR' });
+  await run(await plan());
+  await upload({ ...cluster(9), currency: 'EUR' });
+  expect((await ask('GET', '/savings')).realized).toMatchObject({
+    currency: 'EUR',
+    perHour: '1',
+    total: '0',
+  });
+  await upload(cluster(9));
+  expect((await ask('GET', '/savings')).realized).toMatchObject({ currency: 'USD', total: '816' });
 });

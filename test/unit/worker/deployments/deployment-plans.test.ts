@@ -182,6 +182,9 @@ test('a policy approves the plans within its limits, and only an approver sets i
 test('the realized saving follows the nodes of later snapshots, also when they come back', async () => {
   const { clock, agent, ask, plan } = await start();
   const { id } = await plan();
+  // The run comes early on a day, after a whole one.
+  const day = 86_400_000;
+  clock.ahead = 2 * day - (Date.now() % day) + 60_000;
   await ask('POST', `/plans/${id}/approve`);
   await ask('POST', `/plans/${id}/claims`, { seconds: 60 }, agent);
   await ask('POST', `/plans/${id}/claims/1/end`, { result: 'applied' }, agent);
@@ -204,8 +207,11 @@ test('the realized saving follows the nodes of later snapshots, also when they c
   const [expensive] = snapshot.nodes.filter((node) => !isCheap(node));
   expect(await anHourWith({ ...expensive, unschedulable: true })).toEqual(['10', '0', 0]);
   expect(await anHourWith()).toEqual(['10', '10', 10]);
-  expect(await anHourWith({ ...expensive, pricePerHour: undefined })).toEqual(['10', undefined, 10]);
-  expect(await anHourWith({ ...expensive, pricePerHour: '14' })).toEqual(['10', '-4', 6]);
+  expect(await anHourWith({ ...expensive, pricePerHour: undefined })).toEqual(['10', undefined, 0]);
+  expect(await anHourWith({ ...expensive, pricePerHour: '14' })).toEqual(['10', '-4', 0]);
+  // An hour without a price has cost that day its sum.
+  clock.ahead += 20 * 3_600_000;
+  expect(await anHourWith({ ...expensive, pricePerHour: '14' })).toEqual(['10', '-4', -4]);
 });
 
 test('approval policies and savings go by the bill', async () => {
