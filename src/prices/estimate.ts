@@ -69,7 +69,7 @@ export function estimatePrice(
     : cpus * money(RATES.cpu) + whole('memory', ONE << 30n) * money(RATES.memoryGi);
   // Google attaches GPUs to ordinary types, and bills them on top.
   const attached = known?.gpus ? 0n : BigInt(cards?.count ?? offered);
-  const machine = base + attached * money(cards?.rate ?? RATES.gpu);
+  const machine = attached > 0n ? base + attached * money(cards?.rate ?? RATES.gpu) : base;
   const licence = os === 'windows' ? cpus * money(RATES.windowsCpu) : 0n;
   return {
     amount: formatMoney((capacityType === 'spot' ? (machine * RATES.spotPercent) / 100n : machine) + licence),

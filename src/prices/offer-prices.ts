@@ -13,6 +13,7 @@ import type { PriceRow } from '../kubernetes/settings.ts';
 import { formatMoney, money } from '../model/decimal.ts';
 import { isEstimate } from '../model/snapshot/price-source.ts';
 import { DEFAULT_CURRENCY, type Node, type Snapshot } from '../model/snapshot.ts';
+import { memoized } from '../model/values/memoized.ts';
 import { estimatePrice, RATES } from './estimate.ts';
 import { PriceLevels, SAFETY_MARGIN } from './price-levels.ts';
 import { matchingRows, normalizeOs, pricedRows } from './rows.ts';
@@ -46,7 +47,10 @@ class OfferPrices implements OfferPricing {
   /** Other clouds may name their types like those of AWS, as in OpenStack's `m1.medium`. */
   readonly #isOtherCloud: boolean;
   readonly #warn: (text: string) => void;
-  readonly #estimates = new Map<string, string>();
+  /** By purchase option, operating system and type. Sites share these estimates. */
+  readonly #estimates = memoized((_capacityType: string) =>
+    memoized((_os: string) => new Map<string, string>()),
+  );
 
   /**
    * @param rows those of the catalog, then those of the price file
@@ -239,15 +243,15 @@ class OfferPrices implements OfferPricing {
     const level = this.#levelOf(type, site);
     // Flat rates are far off for burstable, GPU and metal types.
     if (!level || (type.kind && !type.builtIn)) return { missing: 'they have no price' };
-    const key = `${type.name} ${site.capacityType} ${site.os}`;
-    let amount = this.#estimates.get(key);
+    const estimates = this.#estimates(site.capacityType)(site.os);
+    let amount = estimates.get(type.name);
     if (amount === undefined) {
       const estimate = Number(estimatePrice(type.capacity, site.capacityType, site.os, type.name)?.amount);
       amount = rounded(estimate * level);
-      this.#estimates.set(key, amount);
+      estimates.set(type.name, amount);
     }
     // A flat rate cannot compete with the list prices of the same cloud.
-    if (cloudOfType(type.name) && !builtInType(type.name) && !this.#isOtherCloud)
+    if (!type.builtIn && cloudOfType(type.name) && !this.#isOtherCloud)
       return { missing: 'they have no price', flatRate: amount };
     return { amount, isEstimated: true, isList: this.#areListPrices };
   }
