@@ -5,6 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, vi } from 'vitest';
 import { startServer } from '../../../server/server.ts';
 import type { Location } from '../../../server/storage.ts';
+import { solverPool } from '../../unit/server/shared-pool.ts';
 import { ask } from './inputs.ts';
 import { RELEASES } from './releases.ts';
 import { expectStoredFacts } from './stored-facts.ts';
@@ -27,7 +28,11 @@ export function unpack(folder: string): string {
 }
 
 /** Expects a server to give the release's responses, to approve its open plan and to finish its open job. */
-export async function expectReleasedAnswers(folder: string, location: Location): Promise<void> {
+export async function expectReleasedAnswers(
+  folder: string,
+  location: Location,
+  hasAllReports = true,
+): Promise<void> {
   const released: {
     at: string;
     key: string;
@@ -42,6 +47,7 @@ export async function expectReleasedAnswers(folder: string, location: Location):
     port: 0,
     ...location,
     threads: 1,
+    solverPool,
     env: { KEYS: 'on' },
     log: () => {},
   });
@@ -55,14 +61,14 @@ export async function expectReleasedAnswers(folder: string, location: Location):
   };
   for (const [path, body] of Object.entries(released.responses))
     expect(await (await fetch(server.url + path, { headers })).json(), path).toMatchObject(body);
-  await expectStoredFacts(folder, server.url, headers);
+  await expectStoredFacts(folder, server.url, headers, hasAllReports);
   const open = Object.keys(released.responses).find((path) => path.includes('/boutique/plans/'));
   const approved = await fetch(`${server.url}${open}/approve`, { method: 'POST', headers, body: '{}' });
   expect(await approved.json()).toMatchObject({ state: 'approved' });
   if (!released.openJob) return;
   vi.setSystemTime(Date.parse(released.at) + 60_000);
   const job = async () => (await fetch(`${server.url}/v1/jobs/${released.openJob}`, { headers })).json();
-  await expect.poll(job, { timeout: 100_000, interval: 250 }).toMatchObject({ state: 'succeeded' });
+  await expect.poll(job, { timeout: 100_000, interval: 100 }).toMatchObject({ state: 'succeeded' });
   if (!released.agentLimits) return;
   // No route returns an agent's limits, so a new plan has to show them.
   const plans = `${server.url}/v1/deployments/boutique/plans`;

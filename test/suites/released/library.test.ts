@@ -95,6 +95,7 @@ test.each(releasesFrom('0.5'))(
           holdLocations: saved.options.holdLocations,
           reserve: saved.options.reserve,
           from: saved,
+          workLimit: 50_000,
         },
       ),
     ).toMatchObject({

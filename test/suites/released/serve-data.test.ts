@@ -2,9 +2,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openDatabase, storedRetention } from '../../../server/database.ts';
 import { DATA_FOLDERS, expectReleasedAnswers, unpack } from './data-folders.ts';
 
+// The suite `postgres` opens all reports of these folders too.
 test.each(DATA_FOLDERS)(
   'the data folder of %s gives the same responses, and its open plan can be approved',
-  (_, folder) => expectReleasedAnswers(folder, { data: unpack(folder) }),
+  (_, folder) => expectReleasedAnswers(folder, { data: unpack(folder) }, folder === DATA_FOLDERS.at(-1)?.[1]),
 );
 
 test('a chat and the stated retention of 0.16 move into the schema', () => {

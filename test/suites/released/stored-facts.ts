@@ -13,11 +13,15 @@ const LASTING = new Set(
   ),
 );
 
-/** Does nothing for the releases that recorded no facts. */
+/**
+ * Does nothing for the releases that recorded no facts.
+ * @param hasAllReports whether to open the report of every plan, or only the first. A report solves its steps anew.
+ */
 export async function expectStoredFacts(
   folder: string,
   url: string,
   headers: Record<string, string>,
+  hasAllReports: boolean,
 ): Promise<void> {
   const file = join(import.meta.dirname, folder, 'facts.json.gz');
   if (!existsSync(file)) return;
@@ -25,7 +29,12 @@ export async function expectStoredFacts(
     gunzipSync(readFileSync(file)).toString(),
   );
   const send = (method: string, path: string, body?: object) => ask(method, url + path, body, headers);
-  for (const [path, body] of Object.entries(released)) {
+  const leftOut = hasAllReports
+    ? []
+    : Object.keys(released)
+        .filter((path) => path.endsWith('/report'))
+        .slice(1);
+  for (const [path, body] of Object.entries(released).filter(([each]) => !leftOut.includes(each))) {
     const answer = await send('GET', path);
     // The total of a saving grows with time.
     const lasting = Object.entries(body).filter(([key]) => LASTING.has(key) && !path.endsWith('/savings'));

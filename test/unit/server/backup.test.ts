@@ -16,12 +16,21 @@ import { provideOwnKey } from '../../../server/own-key.ts';
 import { startServer } from '../../../server/server.ts';
 import { openStorage } from '../../../server/storage.ts';
 import { harness } from '../client/commands/harness.ts';
+import { solverPool } from './shared-pool.ts';
 
 const { folder, restow } = harness();
 const fresh = (): string => mkdtempSync(join(folder, 'data-'));
 
 async function serve(data: string, env = {}) {
-  const server = await startServer({ host: '127.0.0.1', port: 0, data, threads: 1, env, log: () => {} });
+  const server = await startServer({
+    host: '127.0.0.1',
+    port: 0,
+    data,
+    threads: 1,
+    solverPool,
+    env,
+    log: () => {},
+  });
   onTestFinished(server.close);
   const ask = async (key: string, method: string, path: string, body?: object) => {
     const headers = { Authorization: `Bearer ${key}`, 'Content-Type': 'application/json', Prefer: 'wait=50' };
