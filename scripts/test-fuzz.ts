@@ -1,8 +1,9 @@
 import { fileURLToPath } from 'node:url';
+import { loadHighs } from '../server/highs.ts';
 import { money } from '../src/model/decimal.ts';
 import type { ReadyOptions } from '../src/model/options/ready.ts';
 import type { Plan } from '../src/model/plan.ts';
-import { createEngine, loadHighsNode } from '../src/solver/core/highs.ts';
+import { createEngine } from '../src/solver/core/highs.ts';
 import { solve } from '../src/solver/solve.ts';
 import { allFeatures, type Request } from '../test/generate/all-features.ts';
 import { largerSnapshot } from '../test/generate/larger-snapshot.ts';
@@ -45,7 +46,7 @@ interface Result {
 }
 
 const [first = 0, count = process.env['RESTOW_LONG'] ? 10_000 : 300] = process.argv.slice(2).map(Number);
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const total = { plans: 0, moving: 0, saving: 0, severalSlots: 0 };
 
 /** The seed chooses the kinds of rules, so a further attempt has the same kinds on another cluster. */

@@ -1,17 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { loadHighs } from '../../server/highs.ts';
 import { answerCheck } from '../../src/model/check/answer.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { scorePlaces } from '../../src/model/score-places.ts';
 import { explain } from '../../src/reasons/explain.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/core/highs.ts';
+import { createEngine } from '../../src/solver/core/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { formatJson } from './format.ts';
 import { EXAMPLES_FOLDER, type ExampleName, readExample } from './read.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 /** The text of the committed plan, or of an empty file before there is one. */
 export function committedPlan(name: ExampleName): string {

@@ -95,7 +95,7 @@ export function createEngine(load: () => Promise<HighsModule>, isLate = (): bool
   };
 }
 
-/** Loads HiGHS in Node. */
+/** Loads HiGHS in Node, and compiles it each time. The instances of `server/highs.ts` share their code. */
 export function loadHighsNode(): Promise<HighsModule> {
   return loadHighs();
 }

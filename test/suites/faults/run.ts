@@ -12,7 +12,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readFlags } from '../../../client/terminal/flags.ts';
 import { freePort, startDevServer } from '../../../scripts/dev-server.ts';
 import { readExample } from '../../../scripts/examples/read.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { loadHighs } from '../../../server/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';
 import { random } from '../../generate/random.ts';
@@ -78,7 +79,7 @@ async function killAtRandom(): Promise<void> {
 
 await Promise.all([killAtRandom(), alertAtRandom(), ...Array.from({ length: SENDERS }, makeJobs)]);
 console.log(`${made.length} jobs are accepted after ${secondsSince(started)} s`);
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const until = Date.now() + PATIENCE;
 let failed = 0;
 for (const job of made) {

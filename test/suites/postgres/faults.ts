@@ -6,7 +6,8 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../../scripts/dev-server.ts';
 import { readExample } from '../../../scripts/examples/read.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { loadHighs } from '../../../server/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';
 import { random } from '../../generate/random.ts';
@@ -62,7 +63,7 @@ export async function replicaChecks(postgres: Instance, { jobs, kills }: { jobs:
       if (kill === Math.floor((kills - 1) / 2)) await postgres.crash();
     }
 
-    const engine = createEngine(loadHighsNode);
+    const engine = createEngine(loadHighs);
     const until = Date.now() + PATIENCE_MS;
     const accepted = await Promise.all(made);
     for (const [i, { id, question }] of accepted.entries()) {

@@ -1,13 +1,14 @@
 import { expect } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import type { ClusterSnapshot, Given } from '../../../src/kubernetes/to-snapshot.ts';
 import { checkPlan } from '../../../src/model/check/index.ts';
 import { type Options, resolveOptions } from '../../../src/model/options.ts';
 import { readSnapshot } from '../../../src/model/read-snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { converted, type list } from './objects.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 /** Nodes n1, n2, … cost 10, 1, 1, … unless said otherwise. */
 const PRICES = { n1: 10, n2: 1, n3: 1, n4: 1 };
 

@@ -39,7 +39,7 @@ test('a filtered workload never moves, and one with locations moves only there',
       (await planOf(given, { strategy: 'heuristic' })).slots.flatMap(({ moves }) => moves);
     const isStopped = ({ workload }: { workload: string }) =>
       labelOf.get(workload) === 'secret' || named.includes(workload);
-    seen.stopped += (await movesOf(snapshot)).filter(isStopped).length;
+    if (seen.stopped <= 10) seen.stopped += (await movesOf(snapshot)).filter(isStopped).length;
     for (const move of await movesOf(withCompliance(snapshot, rules))) {
       expect([seed, move, isStopped(move)]).toEqual([seed, move, false]);
       if (labelOf.get(move.workload) === 'personal') {

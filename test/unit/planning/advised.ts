@@ -1,13 +1,14 @@
 import { expect } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { readSnapshot } from '../../../src/model/read-snapshot.ts';
 import { withDefaults } from '../../../src/model/request/defaults.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
 import { prepareCluster, type Settings } from '../../../src/planning/prepare.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 /** A dump as every route prepares it. */
 export function prepared(objects: unknown, settings: Settings = {}) {

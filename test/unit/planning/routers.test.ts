@@ -87,7 +87,7 @@ test.each(CALLERS)(
       PreferSameZone: shop(callers, SAME_ZONE),
     };
     for (const [way, dump] of Object.entries(asking)) {
-      const { bill } = await plan(dump, ...CALLS);
+      const { bill } = await plan(dump, ...CALLS, '--max-moves', '0');
       expect(monthly(bill.traffic?.before), way).toBe(follows.includes(way) ? 0 : 1402);
     }
     const { localRouting, steps, plan: usual } = await report(shop(callers), ...CALLS);

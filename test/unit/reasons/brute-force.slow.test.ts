@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import { money } from '../../../src/model/decimal.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
 import { explain } from '../../../src/reasons/explain.ts';
 import type { Reason } from '../../../src/reasons/explanation.ts';
 import { relax } from '../../../src/reasons/relaxable-rules.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { type Reached, reachable } from '../solver/brute-force.ts';
 import { levels } from '../solver/brute-force-compare.ts';
 import { type Claim, claimsOf, fixedQuestion } from './demanded.ts';
@@ -14,7 +15,7 @@ import { drawnRequest } from './drawn-request.ts';
 /** Compares the feasibility and amounts that reasons claim with all valid plans. */
 
 const LONG = process.env['RESTOW_LONG'] !== undefined;
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 /** All plans within the budgets. */
 function plansOf({ snapshot, options }: PlanRequest): Reached[] {

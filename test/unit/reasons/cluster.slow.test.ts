@@ -2,9 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { EXAMPLES_FOLDER } from '../../../scripts/examples/read.ts';
+import { loadHighs } from '../../../server/highs.ts';
 import { readSnapshotRequest } from '../../../src/api/requests/snapshot-request.ts';
 import { explain } from '../../../src/reasons/explain.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 
 /**
  * On a realistic cluster, half the default work limit explains every node and workload. The exception is the edge:
@@ -21,7 +22,7 @@ test('the example cluster gets proved obstacles, except for its edge, and some p
   const answer = readSnapshotRequest({ objects: file('objects.json'), prices: file('prices.json') });
   if ('errors' in answer) throw new Error(answer.errors[0].message);
   const question = { snapshot: answer.snapshot, options: {} };
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   const { explanation, rejected } = await explain(question, { workLimit: 10_000_000 }, engine, 'test');
   expect(rejected).toEqual([]);
   const kept = explanation.nodes.filter(({ state }) => state === 'kept');

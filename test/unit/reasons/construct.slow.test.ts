@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import { canonicalSnapshot } from '../../../src/model/canonical.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
@@ -7,7 +8,7 @@ import { construct } from '../../../src/reasons/construct.ts';
 import { type Demand, meetsDemand, onlyDemand } from '../../../src/reasons/demand.ts';
 import { isImpossible } from '../../../src/reasons/impossible.ts';
 import { obstaclesOf, relax } from '../../../src/reasons/relaxable-rules.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { evaluate } from '../../../src/solver/costs/levels.ts';
 import { ilp } from '../../../src/solver/ilp/index.ts';
 import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
@@ -15,7 +16,7 @@ import { drawnRequest } from './drawn-request.ts';
 
 /** Checks that greedy plans meet their demand, and that infeasibility claims agree with the integer program. */
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const LONG = process.env['RESTOW_LONG'] !== undefined;
 
 function problemOf({ snapshot, options }: PlanRequest) {

@@ -1,13 +1,14 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { explain } from '../../../src/reasons/explain.ts';
 import type { ReasonsRequest } from '../../../src/reasons/explanation.ts';
 import { readExplanationRequest } from '../../../src/reasons/read-request.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { allFeatures } from '../../generate/all-features.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 async function ask(snapshot: Snapshot, options: Options = {}, request: ReasonsRequest = {}) {
   const { explanation } = await explain({ snapshot, options }, request, engine, 'test');

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
 import { toProblem } from '../../../src/model/to-problem.ts';
 import { explain } from '../../../src/reasons/explain.ts';
 import { RELAXABLE_RULES } from '../../../src/reasons/relaxable-rules.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { evaluate } from '../../../src/solver/costs/levels.ts';
 import { ilp } from '../../../src/solver/ilp/index.ts';
 import { runStrategy } from '../../../src/solver/run/run-strategy.ts';
@@ -15,7 +16,7 @@ import { drawnRequest } from './drawn-request.ts';
 /** Reasons are minimal: the best plan meets the demand if all are lifted, and never if one remains. */
 
 const LONG = process.env['RESTOW_LONG'] !== undefined;
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 /** Whether the best plan of a request empties the node, or moves the workload. */
 async function isDone({ snapshot, options }: PlanRequest, { kind, name }: Claim): Promise<boolean> {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { loadHighs } from '../../../server/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import {
   add,
   type Comparison,
@@ -17,7 +18,7 @@ import { compareMixed, FIRST_MIXED, FIRST_SPREAD } from './brute-force-rules.ts'
 /** A sample of what `npm run test:brute` compares in full. */
 
 async function compareAll(first: number, count: number, questions: typeof objectives): Promise<Comparison> {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   let total = NOTHING_COMPARED;
   for (let i = first; i < first + count; i++) total = add(total, await compare(i, questions(i), engine));
   return total;
@@ -45,7 +46,7 @@ test('the integer program proves the optimum within maxSlots and maxMoves', asyn
 }, 300_000);
 
 test('exact and the integer program prove the optimum with all rules mixed', async () => {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   let total = NOTHING_COMPARED;
   // In the last ones replicas of a workload run with several requests on one node.
   const sample = [...Array.from({ length: 60 }, (_, i) => FIRST_MIXED + i), 22_878, 24_672, 24_977];
@@ -55,7 +56,7 @@ test('exact and the integer program prove the optimum with all rules mixed', asy
 }, 300_000);
 
 test('exact and the integer program prove the optimum when topology spread binds', async () => {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   let total = NOTHING_COMPARED;
   for (let i = 0; i < 40; i++) total = add(total, await compareMixed(FIRST_SPREAD + i, engine));
   expect(total.faults).toEqual([]);
@@ -63,7 +64,7 @@ test('exact and the integer program prove the optimum when topology spread binds
 }, 300_000);
 
 test('with preferences, the integer program proves the optimum and no other strategy is refuted', async () => {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   let total = NOTHING_COMPARED;
   for (let i = FIRST_PREFERRING; i < FIRST_PREFERRING + 60; i++)
     total = add(total, await comparePreferring(i, engine));
@@ -73,7 +74,7 @@ test('with preferences, the integer program proves the optimum and no other stra
 }, 300_000);
 
 test('with repair, the integer program proves the optimum and no other strategy is refuted', async () => {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   let total = NOTHING_COMPARED;
   for (let i = FIRST_BROKEN; i < FIRST_BROKEN + 60; i++) total = add(total, await compareBroken(i, engine));
   expect(total.faults).toEqual([]);
@@ -82,7 +83,7 @@ test('with repair, the integer program proves the optimum and no other strategy 
 }, 300_000);
 
 test('with path limits, the integer program proves the optimum and no other strategy is refuted', async () => {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   let total = NOTHING_COMPARED;
   for (let i = FIRST_NETWORK; i < FIRST_NETWORK + 60; i++)
     total = add(total, await compareNetwork(i, engine));

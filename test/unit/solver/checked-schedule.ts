@@ -6,18 +6,17 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Violation } from '../../../src/model/violation.ts';
 import { toPlan } from '../../../src/solver/plan/to-plan.ts';
 
-/** The violations that the checker finds in a schedule. */
-export function violationsOf(
+/** Finds the checker's violations in any number of schedules of one problem. */
+export function checkerOf(
   snapshot: Snapshot,
   options: Options,
   problem: Problem,
-  schedule: Schedule,
-): Violation[] {
+): (schedule: Schedule) => Violation[] {
   const resolved = resolveOptions(snapshot, options);
+  const canonical = canonicalSnapshot(snapshot);
   const outcome = {
     strategy: 'search',
     mode: undefined,
-    schedule,
     bounds: [0, 0, 0],
     proved: false,
     stoppedBy: 'strategy-end' as const,
@@ -25,6 +24,18 @@ export function violationsOf(
     work: 1,
   };
   const identity = { snapshotDigest: '', questionDigest: '', solverVersion: '' };
-  const { slots } = toPlan(problem, canonicalSnapshot(snapshot), resolved, outcome, [], identity);
-  return checkPlan(snapshot, resolved, { slots }).violations;
+  return (schedule) => {
+    const { slots } = toPlan(problem, canonical, resolved, { ...outcome, schedule }, [], identity);
+    return checkPlan(snapshot, resolved, { slots }).violations;
+  };
+}
+
+/** The violations that the checker finds in a schedule. */
+export function violationsOf(
+  snapshot: Snapshot,
+  options: Options,
+  problem: Problem,
+  schedule: Schedule,
+): Violation[] {
+  return checkerOf(snapshot, options, problem)(schedule);
 }

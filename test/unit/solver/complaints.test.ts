@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import { applyPlan } from '../../../src/model/apply-plan.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { movesOf, planOf } from './planned.ts';
 
 /**
@@ -19,7 +20,7 @@ interface Complaint {
   twin: { snapshot?: Snapshot; options?: Options; moves: string[] };
 }
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const node = (name: string, cpu: number, pricePerHour: number, more: Partial<Node> = {}): Node => ({
   name,
   pricePerHour,

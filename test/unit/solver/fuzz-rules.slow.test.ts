@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import { money } from '../../../src/model/decimal.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Violation } from '../../../src/model/violation.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { zonedRequest } from '../../generate/mixed-features.ts';
@@ -56,7 +57,7 @@ describe.each(['heuristic', 'search'] as const)('%s, with all rules mixed', (str
 test('auto, in regions with zones: no plan is rejected by the exit check, and most move', {
   timeout: 3_600_000,
 }, async () => {
-  const [engine, seeds] = [createEngine(loadHighsNode), isLong ? 1500 : 15];
+  const [engine, seeds] = [createEngine(loadHighs), isLong ? 1500 : 15];
   let moving = 0;
   for (let seed = 0; seed < seeds; seed++) {
     const { snapshot, options } = zonedRequest(seed);

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../server/highs.ts';
 import { money } from '../../../src/model/decimal.ts';
 import { LATENCY_MODES, type Options } from '../../../src/model/options.ts';
 import type { Violation } from '../../../src/model/violation.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
@@ -26,7 +27,7 @@ interface Outcomes {
 }
 
 async function outcomes(seeds: readonly number[], options: Options, keepsCalls = true): Promise<Outcomes> {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   const found: Outcomes = { rejected: [], costlier: [], saving: [], inSeveralSlots: [], cost: new Map() };
   for (const seed of seeds) {
     const snapshot = largerSnapshot(seed);

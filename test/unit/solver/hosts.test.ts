@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { loadHighs } from '../../../server/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { random } from '../../generate/random.ts';
 import { planOf } from './planned.ts';
 
@@ -33,7 +34,7 @@ test('where each host is a location, nearly every allowed move joins a caller an
   const { bill, objective } = await planOf(
     scattered(),
     { maxMoves: 200, workLimit: 600_000 },
-    createEngine(loadHighsNode),
+    createEngine(loadHighs),
   );
   // A caller without a callee on its host pays 1.2 an hour.
   const joined = (Number(bill?.traffic?.before) - Number(bill?.traffic?.after)) / 1.2;

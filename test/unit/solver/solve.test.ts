@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { readExample } from '../../../scripts/examples/read.ts';
+import { loadHighs } from '../../../server/highs.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { createEngine, type Engine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine, type Engine } from '../../../src/solver/core/highs.ts';
 import { oneAtATime } from '../../../src/solver/core/one-at-a-time.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
@@ -33,12 +34,12 @@ describe('the same request gives the same bytes', () => {
   });
 
   test('for the integer program too, and for concurrent requests', async () => {
-    const engine = createEngine(loadHighsNode);
+    const engine = createEngine(loadHighs);
     const snapshots = Array.from({ length: 6 }, (_, seed) => tinySnapshot(seed));
     const options: Options = { strategy: 'ilp' };
     const one = [];
     for (const snapshot of snapshots) one.push(await bytes(snapshot, options, engine));
-    const other = createEngine(loadHighsNode);
+    const other = createEngine(loadHighs);
     const many = snapshots.map((snapshot, seed) => bytes(respelled(snapshot, seed), options, other));
     expect(await Promise.all(many)).toEqual(one);
     expect(one.filter((plan) => plan.includes('"mode":"surge"')).length).toBeGreaterThan(0);
@@ -47,7 +48,7 @@ describe('the same request gives the same bytes', () => {
 
 describe('the status of a plan', () => {
   test('optimal, stopped by proof, when bounds reach the value', async () => {
-    const plan = await planOf(hand, {}, createEngine(loadHighsNode));
+    const plan = await planOf(hand, {}, createEngine(loadHighs));
     expect([plan.status, plan.stoppedBy, plan.strategy]).toEqual(['optimal', 'proof', 'auto']);
     expect([plan.cost.before, plan.cost.after]).toEqual(['12', '2']);
   });

@@ -6,8 +6,9 @@ import { formatJson } from '../../../scripts/examples/format.ts';
 import { EXAMPLES, readExample } from '../../../scripts/examples/read.ts';
 import { committedPlan } from '../../../scripts/examples/solve.ts';
 import { solverVersion } from '../../../scripts/solver-version.ts';
+import { loadHighs } from '../../../server/highs.ts';
 import { Plan } from '../../../src/model/plan.ts';
-import { createEngine, loadHighsNode } from '../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../src/solver/core/highs.ts';
 import { solve } from '../../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../../src/solver/version.ts';
 
@@ -55,7 +56,7 @@ test.each(EXAMPLES)('when the golden plan of %s changes, so has the solver versi
   const golden = committedPlan(name);
   const { solverVersion: stated } = Plan.parse(JSON.parse(golden));
   const { snapshot, options } = readExample(name);
-  const { plan } = await solve(snapshot, options, createEngine(loadHighsNode), stated);
+  const { plan } = await solve(snapshot, options, createEngine(loadHighs), stated);
   const changed = formatJson(plan) !== golden;
   expect([changed, stated]).not.toEqual([true, SOLVER_VERSION]);
 });

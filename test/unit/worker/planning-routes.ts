@@ -18,7 +18,7 @@ const WAIT = { Prefer: 'wait=50' };
 export type Sent = { body?: BodyInit; headers?: Record<string, string>; query?: string };
 
 export function send(method: string, path: string, { body, headers, query }: Sent = {}): Promise<Response> {
-  const url = `http://localhost/v1/${path}${query ? `?${query}` : ''}`;
+  const url = `http://localhost/v1/${path}${query ? `${path.includes('?') ? '&' : '?'}${query}` : ''}`;
   return exports.default.fetch(url, { method, headers: { ...WAIT, ...headers }, body: body ?? null });
 }
 
@@ -47,7 +47,7 @@ export const ROUTES: Record<string, (sent: Sent) => Promise<Plan>> = {
   plans: (sent) => json(send('POST', 'plans', sent)),
   jobs: async (sent) => (await json(send('POST', 'jobs', sent))).plan,
   scores: async (sent) => (await json(send('POST', 'scores', sent))).plan,
-  reports: async (sent) => (await json(send('POST', 'reports', sent))).plan,
+  reports: async (sent) => (await json(send('POST', 'reports?steps=none', sent))).plan,
   async deployments(sent) {
     const path = `deployments/d${deployments++}`;
     await json(send('PUT', `${path}/snapshot`, sent));

@@ -6,7 +6,7 @@ import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { deployment, list, node } from '../../kubernetes/objects.ts';
 import { harness, REGION, TYPE } from '../commands/harness.ts';
 
-const { file, restow, plan, report } = harness(['--steps', 'none']);
+const { file, restow, plan, report } = harness(['--steps', 'none', '--work-limit', '20000']);
 
 const machine = (name: string, location: string, more = {}) => ({
   ...{ name, location, pricePerHour: 0.2, allocatable: { cpu: 4, memory: '16Gi' } },

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { planDetails } from '../../../../client/terminal/plan-table.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { details } from '../../../../src/planning/report/wording.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { planOf } from '../../solver/planned.ts';
 
 const snapshot: Snapshot = {
@@ -22,7 +23,7 @@ const snapshot: Snapshot = {
   latency: { pairs: [{ from: 'n2', to: 'n3', microseconds: 7 }] },
 };
 const options = { objective: { kind: 'weighted', alpha: '0.04' }, workLimit: 1_000_000 } as const;
-const plan = await planOf(snapshot, { ...options, strategy: 'ilp' }, createEngine(loadHighsNode));
+const plan = await planOf(snapshot, { ...options, strategy: 'ilp' }, createEngine(loadHighs));
 
 test('a plan is shown with its status, options, slots and remarks', () => {
   expect(planDetails({ ...plan, work: 1234, binding: [] })).toBe(`\

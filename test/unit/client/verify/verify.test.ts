@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { verificationTable } from '../../../../client/verify/verification-table.ts';
 import { verify } from '../../../../client/verify/verify.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { upgradePlan } from '../../../../src/model/upgrade/plan.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 
 const node = (name: string, pricePerHour?: string) => ({
@@ -22,7 +23,7 @@ async function planned(...more: ReturnType<typeof node>[]): Promise<Plan> {
     workloads: [web({ a: 1, b: 1 })],
   };
   const options = { keepSpread: false, objective: { kind: 'lexicographic' as const } };
-  const { plan } = await solve(snapshot, options, createEngine(loadHighsNode), 'test');
+  const { plan } = await solve(snapshot, options, createEngine(loadHighs), 'test');
   expect(plan.cost).toMatchObject({ before: '2', after: '1' });
   return plan;
 }

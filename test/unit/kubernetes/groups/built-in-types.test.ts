@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { nodeGroupChanges } from '../../../../src/kubernetes/groups/changes.ts';
 import { builtInType, builtInTypes } from '../../../../src/kubernetes/machines/built-in.ts';
 import { archOfType, cloudOfType, specialKindOf } from '../../../../src/kubernetes/machines/names.ts';
 import { ErrorList } from '../../../../src/model/values/error-list.ts';
 import { prepareCluster } from '../../../../src/planning/prepare.ts';
 import { withPermissions } from '../../../../src/planning/solve-request.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { AWS, is, machine, nodePool, offered, POOL, requesting, TYPE, ZONE } from '../machines.ts';
 import { converted, deployment, list, warningsOf } from '../objects.ts';
@@ -112,7 +113,7 @@ test('two idle large nodes become two small ones, and the node groups to change 
     { snapshot: prepared.snapshot, options: { reserve: 'none' } },
     { catalog: true },
   );
-  const { plan } = await solve(snapshot, options, createEngine(loadHighsNode), 'test');
+  const { plan } = await solve(snapshot, options, createEngine(loadHighs), 'test');
   expect(plan.cost).toMatchObject({ before: '2.016', after: '0.153' });
   const common = { group: 'shop', zone: 'zone-a', capacityType: 'on-demand' };
   expect(nodeGroupChanges(plan, snapshot)).toEqual([

@@ -1,12 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { resolveOptions } from '../../../../src/model/options.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { budget, converted, deployment, list, node } from '../objects.ts';
 
 /** A dump's disruption budgets must hold in every slot of the plan, not only for one eviction. */
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const selector = { matchLabels: { app: 'web' } };
 const nodes = ['n1', 'n2', 'n3', 'n4'].map((name) => node(name));
 const PRICES = { n1: 10, n2: 10, n3: 10, n4: 1 };

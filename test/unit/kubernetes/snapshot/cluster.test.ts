@@ -4,13 +4,14 @@ import { describe, expect, test } from 'vitest';
 import { clusterObjects, clusterPrices } from '../../../../scripts/examples/cluster.ts';
 import { formatJson, formatList } from '../../../../scripts/examples/format.ts';
 import { EXAMPLES_FOLDER } from '../../../../scripts/examples/read.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { readSnapshotRequest } from '../../../../src/api/requests/snapshot-request.ts';
 import type { ClusterSnapshot } from '../../../../src/kubernetes/to-snapshot.ts';
 import { checkPlan } from '../../../../src/model/check/index.ts';
 import { resolveOptions } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { podDemands } from '../../../../src/model/scheduling/pod-selection.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 
 interface Item {
@@ -22,7 +23,7 @@ interface Item {
 const file = (name: string) => readFileSync(join(EXAMPLES_FOLDER, 'cluster', name), 'utf8');
 const objects: { items: Item[] } = JSON.parse(file('objects.json'));
 const prices: unknown = JSON.parse(file('prices.json'));
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 function convert(objects: unknown): ClusterSnapshot {
   const answer = readSnapshotRequest({ objects, prices });

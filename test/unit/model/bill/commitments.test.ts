@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { canonicalText } from '../../../../src/model/canonical.ts';
 import { checkPlan } from '../../../../src/model/check/index.ts';
 import { resolveOptions } from '../../../../src/model/options.ts';
@@ -6,12 +7,12 @@ import { readSnapshot } from '../../../../src/model/read-snapshot.ts';
 import type { Commitment } from '../../../../src/model/snapshot/bill.ts';
 import { billOf } from '../../../../src/planning/realized-saving.ts';
 import { simpleReasons } from '../../../../src/reasons/simple.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { REGION } from '../../../generate/bill.ts';
 import { planOf } from '../../solver/planned.ts';
 import { billNow, cluster, instance } from './fixtures.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const four = Array.from({ length: 4 }, () => instance('m5.xlarge', 1));
 
 describe('spend commitments', () => {

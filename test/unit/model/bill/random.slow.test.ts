@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { loadHighs } from '../../../../server/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { withBill } from '../../../generate/bill.ts';
 import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
@@ -7,7 +8,7 @@ import { mixedOptions, mixedSnapshot } from '../../../generate/mixed-request.ts'
 import { compareBill, FIRST_BILL } from '../../solver/brute-force-bill.ts';
 import { add, NOTHING_COMPARED } from '../../solver/brute-force-compare.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const isLong = process.env['RESTOW_LONG'] === '1';
 
 /** A sample of what `npm run test:brute` compares. */

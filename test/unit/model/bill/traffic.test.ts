@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import example from '../../../../examples/bill/egress.json' with { type: 'json' };
+import { loadHighs } from '../../../../server/highs.ts';
 import { comparePlans } from '../../../../src/comparisons/compare-plans.ts';
 import { readPlanRequest } from '../../../../src/model/read-request.ts';
 import { withTrafficPrices } from '../../../../src/model/request/traffic-prices.ts';
@@ -7,11 +8,11 @@ import { scorePlaces } from '../../../../src/model/score-places.ts';
 import type { Call, Snapshot } from '../../../../src/model/snapshot.ts';
 import { explain } from '../../../../src/reasons/explain.ts';
 import { simpleReasons } from '../../../../src/reasons/simple.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { movesOf, planOf } from '../../solver/planned.ts';
 import { billNow, cluster, instance } from './fixtures.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const egress: Snapshot = example;
 const { trafficPrices: _, ...unpriced } = egress;
 

@@ -22,7 +22,8 @@ import {
   service,
 } from '../routed-clusters.ts';
 
-const { file, restow, plan, report } = harness(NO_RESERVE);
+const { file, restow, plan } = harness(NO_RESERVE);
+const { report } = harness([...NO_RESERVE, '--steps', 'local-routing']);
 const THREE = 'a1 b1 c1';
 const SIX = 'a1 a2 b1 b2 c1 c2';
 const network = (...calls: object[]): string[] => ['--network', file({ calls })];

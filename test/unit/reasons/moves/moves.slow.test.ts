@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { toSnapshot } from '../../../../client/library.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { parseDocument } from '../../../../src/input/documents.ts';
 import { recordAt } from '../../../../src/input/record.ts';
 import { checkPlan } from '../../../../src/model/check/index.ts';
@@ -11,13 +12,13 @@ import { type PlanRequest, readPlanRequest } from '../../../../src/model/read-re
 import type { Report } from '../../../../src/planning/report/format.ts';
 import { reportOn } from '../../../../src/planning/report/report.ts';
 import type { ExplainedMove } from '../../../../src/reasons/moves/format.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { allFeatures } from '../../../generate/all-features.ts';
 import { multiCloud } from '../../../generate/multi-cloud.ts';
 import { roomRequest } from '../../../generate/room.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const WORK = { workLimit: 20_000 };
 
 function example(name: string, options: Options = {}): object {

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { applyPlan } from '../../../../src/model/apply-plan.ts';
 import { money } from '../../../../src/model/decimal.ts';
 import { LATENCY_MODES, type Options } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
 import { tinySnapshot } from '../../../generate/tiny-snapshot.ts';
 import { planOf } from '../planned.ts';
@@ -14,7 +15,7 @@ const HOUR = 3_600_000;
 
 /** Solves and applies until nothing moves. Options are resolved once: a default α would fall with every plan. */
 async function repeated(snapshot: Snapshot, options: Options): Promise<Plan[]> {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   const plans = [await planOf(snapshot, options, engine)];
   const { objective, latencyIn, strategy, workLimit } = plans[0].options;
   for (let state = snapshot; plans[plans.length - 1].slots.length > 0;) {

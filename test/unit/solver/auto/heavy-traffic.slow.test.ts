@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { groupSearch } from '../../../../bench/regret/group-search.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { startFrom } from '../../../../src/model/options/from.ts';
 import { memoized } from '../../../../src/model/values/memoized.ts';
 import { complete } from '../../../../src/model/values/steps.ts';
@@ -11,7 +12,7 @@ import { replicasOf } from '../../../../src/solver/auto/packing/replicas.ts';
 import { pipeline } from '../../../../src/solver/auto/pipeline.ts';
 import { trafficBoundStage, trafficRegions } from '../../../../src/solver/auto/program-bounds.ts';
 import { initialState } from '../../../../src/solver/auto/state.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { unsolved } from '../../../../src/solver/core/mip-result.ts';
 import { Rng } from '../../../../src/solver/core/rng.ts';
 import { EMPTY_SCHEDULE } from '../../../../src/solver/core/schedule.ts';
@@ -24,7 +25,7 @@ import { compareTrafficBound } from '../brute-force-traffic.ts';
 import { medianValue } from '../median-value.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const defaultPlan = memoized((seed) => planOf(cloudApplications(seed).snapshot, {}, engine));
 const levelOf = ({ objective }) => objective.levels[0];
 /** The real engine, except for linear programs. */

@@ -13,7 +13,7 @@ import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
 import { routedPathSnapshot, withPaths } from '../../../generate/paths.ts';
 import { type Random, random } from '../../../generate/random.ts';
 import { instance } from '../brute-force-compare.ts';
-import { violationsOf } from '../checked-schedule.ts';
+import { checkerOf } from '../checked-schedule.ts';
 
 /** Compares the rows of the program with the checker, without HiGHS. */
 
@@ -58,9 +58,10 @@ describe('the rows of the program', () => {
   const compare = (name: string, snapshot: Snapshot, options: Options, schedules: number, draw: Random) => {
     const problem = toProblem(snapshot, resolveOptions(snapshot, options));
     const models = modelsOf(problem);
+    const violationsOf = checkerOf(snapshot, options, problem);
     for (let i = 0; i < schedules; i++) {
       const schedule = someMoves(draw, problem);
-      const violations = violationsOf(snapshot, options, problem, schedule);
+      const violations = violationsOf(schedule);
       const isSolution = models.slots.point(schedule) !== null;
       if (isSolution !== (violations.length === 0))
         differences.push(`${name} [${schedule}] ${violations.map(({ message }) => message)}`);

@@ -2,18 +2,19 @@ import { describe, expect, test } from 'vitest';
 import { greedyValue } from '../../../../bench/fleets/greedy.ts';
 import { clusterSnapshot } from '../../../../bench/lib/cluster-snapshot.ts';
 import { withRules } from '../../../../bench/search/with-rules.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { checkPlan } from '../../../../src/model/check/index.ts';
 import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { readPlanRequest } from '../../../../src/model/read-request.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { type SolveProgress, solve } from '../../../../src/solver/solve.ts';
 import { type SolvedStep, solveStep } from '../../../../src/solver/solve-step.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../../generate/fleet.ts';
 
 const SEEDS = process.env['RESTOW_LONG'] ? 10 : 1;
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const valueOf = (plan: Plan) => Number(plan.objective.levels[0].value);
 const ruled = (nodes: number, seed: number) => fleetSnapshot(drawFleet(nodes, seed, { hasRules: true }));
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { agreeOnPlacement } from '../../../../bench/agree/placement.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { startFrom } from '../../../../src/model/options/from.ts';
 import { Options } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
@@ -7,13 +8,7 @@ import { memoized } from '../../../../src/model/values/memoized.ts';
 import { explain } from '../../../../src/reasons/explain.ts';
 import { Context, type Pipeline } from '../../../../src/solver/auto/context.ts';
 import { pipeline } from '../../../../src/solver/auto/pipeline.ts';
-import {
-  createEngine,
-  type Engine,
-  Interrupted,
-  loadHighsNode,
-  type MipResult,
-} from '../../../../src/solver/core/highs.ts';
+import { createEngine, type Engine, Interrupted, type MipResult } from '../../../../src/solver/core/highs.ts';
 import { unsolved } from '../../../../src/solver/core/mip-result.ts';
 import { prepare } from '../../../../src/solver/prepare.ts';
 import { solveStep } from '../../../../src/solver/solve-step.ts';
@@ -25,7 +20,7 @@ import { cloudsCase } from '../clouds-cases.ts';
 import { medianValue } from '../median-value.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const defaultPlan = memoized((name: Parameters<typeof cloudsCase>[0]) =>
   planOf(cloudsCase(name), {}, engine),
 );

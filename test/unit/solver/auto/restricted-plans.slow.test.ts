@@ -1,18 +1,19 @@
 import { expect, test } from 'vitest';
 import { report } from '../../../../client/library.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { DEFAULT_WORK_LIMIT, type Options } from '../../../../src/model/options.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { PHASES } from '../../../../src/solver/auto/phases.ts';
 import { pipelineOf } from '../../../../src/solver/auto/pipeline.ts';
 import { checked } from '../../../../src/solver/checked.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { prepare } from '../../../../src/solver/prepare.ts';
 import { runStrategy } from '../../../../src/solver/run/run-strategy.ts';
 import { draft, solve } from '../../../../src/solver/solve.ts';
 import { solveStep } from '../../../../src/solver/solve-step.ts';
 import { drawFleet, fleetSnapshot } from '../../../generate/fleet.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const reserve = { rollouts: true, nodeLoss: true };
 const dear = { name: 'dear', count: 2, pricePerHour: 50, allocatable: { cpu: 8, memory: '32Gi' } };
 const spot = { ...dear, name: 'spot', capacityType: 'spot' as const };

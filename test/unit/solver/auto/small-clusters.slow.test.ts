@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
@@ -7,7 +8,7 @@ import { createReport } from '../../../../src/planning/report/report.ts';
 import { checkWithWarnings } from '../../../../src/reasons/check-warnings.ts';
 import { PHASES } from '../../../../src/solver/auto/phases.ts';
 import { pipelineOf } from '../../../../src/solver/auto/pipeline.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { Rng } from '../../../../src/solver/core/rng.ts';
 import type { ScheduleRow } from '../../../../src/solver/core/schedule.ts';
 import { levelsOf } from '../../../../src/solver/costs/levels.ts';
@@ -18,7 +19,7 @@ import { runStrategy } from '../../../../src/solver/run/run-strategy.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { drawFleet, fleetSnapshot } from '../../../generate/fleet.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const reserve = { rollouts: true, nodeLoss: true };
 const ZONE = 'topology.kubernetes.io/zone';
 

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { reportOn } from '../../../../src/planning/report/report.ts';
-import { createEngine, type Engine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine, type Engine } from '../../../../src/solver/core/highs.ts';
 import { unsolved } from '../../../../src/solver/core/mip-result.ts';
 import { SHORT_STEP } from '../../../../src/solver/run/run-strategy.ts';
 import { solve } from '../../../../src/solver/solve.ts';
@@ -14,7 +15,7 @@ import { cloudsCase } from '../clouds-cases.ts';
 import { solveCold } from '../cold-start.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const valueIn = ({ objective }: Plan): number => Number(objective.levels[0].value);
 const causes = ({ warnings }: Plan): unknown[] => warnings.map(({ cause }) => cause);
 

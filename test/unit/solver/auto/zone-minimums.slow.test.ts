@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solveStep } from '../../../../src/solver/solve-step.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const names = ['a', 'b', 'c'].flatMap((zone) => [1, 2, 3, 4].map((n) => `${zone}${n}`));
 const onEach = (count: (zone: number) => number) =>
   Object.fromEntries(names.map((name, n) => [name, count(n >> 2)]));

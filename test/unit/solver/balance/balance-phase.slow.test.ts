@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { Incumbent } from '../../../../src/solver/balance/incumbent.ts';
 import { Proposals } from '../../../../src/solver/balance/proposals.ts';
 import { TrafficCosts } from '../../../../src/solver/bill/traffic-costs.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { prepare } from '../../../../src/solver/prepare.ts';
 import { runStrategy } from '../../../../src/solver/run/run-strategy.ts';
 import { solve } from '../../../../src/solver/solve.ts';
@@ -13,7 +14,7 @@ import { type SolvedStep, solveStep } from '../../../../src/solver/solve-step.ts
 import { everyTenthNode, grownFleet, withHub, withTeams } from '../../../generate/grown.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const ratioOf = ({ communication }: Plan): number =>
   Number(communication?.after) / Number(communication?.before);
 

@@ -1,14 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { startFrom } from '../../../../src/model/options/from.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Move, Plan } from '../../../../src/model/plan.ts';
 import { scorePlaces } from '../../../../src/model/score-places.ts';
 import type { Node, Snapshot, Workload } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { random } from '../../../../src/workloads/random.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const placeOf = (name: string): string => name.split('.')[0];
 const node = (name: string): Node => ({
   name,

@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { resolveOptions } from '../../../../src/model/options.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
 import { replicasToRoll } from '../../../../src/solver/baselines/rolling-update.ts';
 import { Scheduler } from '../../../../src/solver/baselines/scheduler.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const node = (name: string, pricePerHour: number, location: string, cpu = 10) => ({
   name,
   pricePerHour,

@@ -1,16 +1,17 @@
 /** `auto` against a greedy drain that shares no code with it. */
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { answerCheck } from '../../../../src/model/check/answer.ts';
 import { money } from '../../../../src/model/decimal.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { random } from '../../../generate/random.ts';
 
 const SEEDS = process.env['RESTOW_LONG'] ? 300 : 12;
 const HOST = 'kubernetes.io/hostname';
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 interface App {
   name: string;

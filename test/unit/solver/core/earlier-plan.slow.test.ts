@@ -1,17 +1,18 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { leavesEarlier, startFrom } from '../../../../src/model/options/from.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { readPlanRequest } from '../../../../src/model/read-request.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { sum } from '../../../../src/solver/core/sum.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { allFeatures } from '../../../generate/all-features.ts';
 import { churn, drawFleet, fleetSnapshot } from '../../../generate/fleet.ts';
 import { random } from '../../../generate/random.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const reserve = { rollouts: true, nodeLoss: true };
 
 async function planOf(snapshot: Snapshot, options: Options): Promise<Plan> {

@@ -1,8 +1,9 @@
 /** The memory of a HiGHS instance never shrinks, so the service must keep no instance between requests. */
 import { expect, test } from 'vitest';
 import { readExample } from '../../../../scripts/examples/read.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { createSolver, type Solver } from '../../../../src/platform/solver.ts';
-import { createEngine, type Engine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine, type Engine } from '../../../../src/solver/core/highs.ts';
 
 const { snapshot } = readExample('hand');
 const options = { strategy: 'ilp' } as const;
@@ -20,7 +21,7 @@ test.each<[string, (solver: Solver, afterEach: () => void) => Promise<unknown>]>
   ['an explanation', (solver) => solver.explain({ snapshot, options }, {})],
   ['each step of a job', allSteps],
 ])('%s leaves no instance of HiGHS behind', async (_, task) => {
-  const real = createEngine(loadHighsNode);
+  const real = createEngine(loadHighs);
   let calls = 0;
   let hasInstance = false;
   const engine: Engine = {

@@ -1,9 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createEngine, loadHighsNode, type Mip } from '../../../../src/solver/core/highs.ts';
+import { loadHighs } from '../../../../server/highs.ts';
+import { createEngine, type Mip } from '../../../../src/solver/core/highs.ts';
 import { engineSuite, mipOf, roomy } from '../engine-suite.ts';
 
-engineSuite(loadHighsNode);
+engineSuite(loadHighs);
 
 /** Whether a 0/1 point satisfies every row. */
 function isFeasible(mip: Mip, point: number[]): boolean {
@@ -48,7 +49,7 @@ const program = fc.integer({ min: 1, max: 8 }).chain((columns) =>
 );
 
 test('small programs: HiGHS agrees with enumeration, with and without a cutoff', async () => {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   const seen = { optimal: 0, infeasible: 0, cutOff: 0 };
   await fc.assert(
     fc.asyncProperty(program, async ({ cost, rows, cutoffStep }) => {

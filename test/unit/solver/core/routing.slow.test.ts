@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { checkPlan } from '../../../../src/model/check/index.ts';
 import { resolveOptions, STRATEGY_CHOICES } from '../../../../src/model/options.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { type ScheduleRow, toSchedule } from '../../../../src/solver/core/schedule.ts';
 import { hintChangesAfter } from '../../../../src/solver/costs/hint-changes.ts';
 import { isFeasible } from '../../../../src/solver/state/feasibility.ts';
@@ -11,7 +12,7 @@ import { routedRequest } from '../../../generate/routing.ts';
 import { violationsOf } from '../checked-schedule.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const seeds = (count: number) =>
   Array.from({ length: process.env['RESTOW_LONG'] ? 10 * count : count }, (_, seed) => seed);
 

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { answerCheck } from '../../../../src/model/check/answer.ts';
 import { prepareCheck } from '../../../../src/model/check/index.ts';
 import { resolveOptions } from '../../../../src/model/options.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { spreadBesidePools } from '../../../generate/spread-beside-pools.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const { snapshot, options } = spreadBesidePools();
 
 test('a pool in another zone does not keep spread replicas from moving within theirs', async () => {

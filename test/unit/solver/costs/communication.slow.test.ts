@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Snapshot, Workload } from '../../../../src/model/snapshot.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import type { StepResult } from '../../../../src/solver/core/strategy.ts';
 import { search } from '../../../../src/solver/search/index.ts';
 import { solve } from '../../../../src/solver/solve.ts';
@@ -10,7 +11,7 @@ import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
 import { COMMUNICATION_PRICES, withTraffic } from '../../../generate/traffic.ts';
 import { noEngine } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 /** Two chains of three services, each on three nodes that have room for any three of them. */
 const chains: Snapshot = {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { applyPlan } from '../../../../src/model/apply-plan.ts';
 import { trafficBill } from '../../../../src/model/check/bill.ts';
 import { formatMoney } from '../../../../src/model/decimal.ts';
@@ -6,13 +7,13 @@ import { inForce, targetNodes } from '../../../../src/model/options/in-force.ts'
 import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
 import { readPlanRequest } from '../../../../src/model/read-request.ts';
 import { type Snapshot, workloadKey } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { allFeatures } from '../../../generate/all-features.ts';
 import { random } from '../../../generate/random.ts';
 import { routedRequest } from '../../../generate/routing.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const SEEDS = process.env['RESTOW_LONG'] ? 600 : 40;
 
 /** Adds a DaemonSet on all rented nodes that calls one workload or is called by it, and prices for all traffic. */

@@ -1,11 +1,12 @@
 /** Holds plans and bounds against a meter of its own, which bills each byte to its sender. */
 import { expect, test } from 'vitest';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { loadHighs } from '../../../../server/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { lopsidedRequest } from '../../../generate/lopsided-calls.ts';
 import { compareTrafficBound } from '../brute-force-traffic.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const SEEDS = Array.from({ length: process.env['RESTOW_LONG'] === '1' ? 300 : 10 }, (_, seed) => seed);
 const ALPHA = 0.002;
 

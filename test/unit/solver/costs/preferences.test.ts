@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Snapshot, Workload } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 const TERM = { labelSelector: { matchLabels: { app: 'a' } }, topologyKey: 'kubernetes.io/hostname' };
 const preferred = {

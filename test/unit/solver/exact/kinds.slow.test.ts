@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { money, parseMoney } from '../../../../src/model/decimal.ts';
 import { LATENCY_MODES } from '../../../../src/model/options.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { drawnRestarts, withKindRules } from '../../../generate/kind-rules.ts';
 import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
@@ -9,7 +10,7 @@ import { tinySnapshot } from '../../../generate/tiny-snapshot.ts';
 import { reachable } from '../brute-force.ts';
 
 const isLong = process.env['RESTOW_LONG'] === '1';
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 test.each([
   { strategy: 'heuristic', tiny: 600, larger: 300 },

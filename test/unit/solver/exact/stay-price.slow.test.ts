@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../../../src/model/options.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { evaluate, levelsOf } from '../../../../src/solver/costs/levels.ts';
 import { exact } from '../../../../src/solver/exact/exact.ts';
 import { ilp } from '../../../../src/solver/ilp/index.ts';
@@ -20,7 +21,7 @@ const OPTIONS: Options[] = [
 ];
 
 test('exact and ilp find the best plan that moves a given workload, or prove that there is none', async () => {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   const counts = { asked: 0, possible: 0, dearer: 0, ilp: 0 };
   const instances = process.env['RESTOW_LONG'] ? 1000 : 60;
   for (let i = 0; i < instances; i++) {

@@ -1,13 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import {
-  createEngine,
-  type Engine,
-  loadHighsNode,
-  type Mip,
-  type MipResult,
-} from '../../../../src/solver/core/highs.ts';
+import { createEngine, type Engine, type Mip, type MipResult } from '../../../../src/solver/core/highs.ts';
 import { evaluate, levelsOf } from '../../../../src/solver/costs/levels.ts';
 import { ilp } from '../../../../src/solver/ilp/index.ts';
 import { reachable } from '../brute-force.ts';
@@ -16,7 +11,7 @@ import { tightSnapshot } from '../brute-force-tight.ts';
 
 /** HiGHS with an injected fault, which must never lead to a false proof. */
 
-const highs = createEngine(loadHighsNode);
+const highs = createEngine(loadHighs);
 
 function faulty(spoil: (result: MipResult, mip: Mip) => MipResult): Engine {
   return {

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { applyPlan } from '../../../../src/model/apply-plan.ts';
 import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Problem } from '../../../../src/model/problem.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import type { StepResult } from '../../../../src/solver/core/strategy.ts';
 import { better, evaluate, levelsOf } from '../../../../src/solver/costs/levels.ts';
 import { heuristicSchedule } from '../../../../src/solver/heuristic/heuristic.ts';
@@ -13,7 +14,7 @@ import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
 import { instance } from '../brute-force-compare.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const free: Options = { strategy: 'ilp', objective: { kind: 'weighted', alpha: 0 } };
 const problemOf = (snapshot: Snapshot, options: Options = {}): Problem =>
   toProblem(snapshot, resolveOptions(snapshot, options));
@@ -111,7 +112,7 @@ describe('the state machine', () => {
       let last: StepResult | undefined;
       for (; !done; steps++) {
         // An engine of its own for every step: as if each ran in another isolate.
-        last = await ilp.step(problem, state, 1, createEngine(loadHighsNode));
+        last = await ilp.step(problem, state, 1, createEngine(loadHighs));
         ({ state, done } = last);
       }
       expect(last && bytesOf(last)).toBe(bytesOf(whole));

@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { checkPlan } from '../../../../src/model/check/index.ts';
 import type { Options, ResolvedOptions } from '../../../../src/model/options.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { upgradeClaim } from '../../../../src/model/upgrade/plan.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { allFeatures } from '../../../generate/all-features.ts';
 import { TYPE } from '../../../generate/bill.ts';
 import { compareEndState } from '../brute-force-end-state.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const node = (name: string, cpu: number, pricePerHour: number) => ({
   name,
   pricePerHour,

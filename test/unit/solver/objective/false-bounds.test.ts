@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { plan } from '../../../../client/library.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { checked } from '../../../../src/solver/checked.ts';
-import { createEngine, type Engine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine, type Engine } from '../../../../src/solver/core/highs.ts';
 import { evaluate, isProved, isRefuted, levelsOf } from '../../../../src/solver/costs/levels.ts';
 import { heuristic } from '../../../../src/solver/heuristic/heuristic.ts';
 import { FALSE_BOUND } from '../../../../src/solver/objective/false-bounds.ts';
@@ -74,7 +75,7 @@ test('no bound is above the unchanged cluster, if a drain leaves no room for an 
 
 test('a false bound of the program for regions is reported', async () => {
   const { snapshot: shaped, options } = drawShape('tied', 12, 1);
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   const lying: Engine = {
     solve: async (mip, limits) => ({ ...(await engine.solve(mip, limits)), bound: 1e15 }),
     reset: () => engine.reset(),

@@ -1,6 +1,7 @@
 /** The driver of searches in turn. */
 import { expect, test } from 'vitest';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { loadHighs } from '../../../../server/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { EMPTY_SCHEDULE } from '../../../../src/solver/core/schedule.ts';
 import type { Strategy } from '../../../../src/solver/core/strategy.ts';
 import { trivialBounds } from '../../../../src/solver/costs/levels.ts';
@@ -8,7 +9,7 @@ import { heuristic } from '../../../../src/solver/heuristic/heuristic.ts';
 import { inSequence, type Searches, type Turn, turn } from '../../../../src/solver/objective/sequence.ts';
 import { prepare } from '../../../../src/solver/prepare.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const snapshot = {
   nodes: ['a', 'b'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 4 } })),
   workloads: ['a', 'b'].map((name) => ({ name, requests: { cpu: 1 }, replicas: { [name]: 1 } })),

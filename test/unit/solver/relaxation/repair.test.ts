@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import { withDefaults } from '../../../../src/model/request/defaults.ts';
 import type { Node, Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { withBreaches } from '../../../generate/breaches.ts';
 import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
@@ -10,7 +11,7 @@ import { tightLimit } from '../../../generate/tight-limit.ts';
 
 /** Plans with the option `repair`, and the same without it. */
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 async function planOf(snapshot: Snapshot, options: Options) {
   const { plan, rejected } = await solve(snapshot, options, engine, 'test');

@@ -1,18 +1,19 @@
 import { expect, test } from 'vitest';
 import { plan, report } from '../../../../client/library.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { ReadyRequest } from '../../../../src/model/options/ready.ts';
 import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { readPlanRequest } from '../../../../src/model/read-request.ts';
 import { ZONE } from '../../../../src/model/scheduling/pod-selection.ts';
 import type { Snapshot, Workload } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { type SolvedStep, solveStep } from '../../../../src/solver/solve-step.ts';
 import { cluster, offers, ZONES } from '../../../generate/even-places.ts';
 import { random } from '../../../generate/random.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const reserve = { zoneLoss: true };
 const NODE_MILLICORES = 4000;
 

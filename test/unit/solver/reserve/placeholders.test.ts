@@ -1,13 +1,14 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { applyPlan } from '../../../../src/model/apply-plan.ts';
 import { withoutPlaceholders } from '../../../../src/model/options/placeholders.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { planOf as stated, violations } from '../../model/check/shorthand.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const ignore = { ignorePriorityBelow: 0 };
 
 /** n1(4,$10){a1} n2(5,$1){b1, hold 4 of priority −10}: a fits n2 only where hold counts for nothing. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { resilienceOf } from '../../../../src/model/advice/resilience.ts';
 import { checkPlan } from '../../../../src/model/check/index.ts';
 import { levelsWithinMargin } from '../../../../src/model/options/objective.ts';
@@ -8,7 +9,7 @@ import { withShortOutages } from '../../../../src/model/request/short-outages.ts
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
 import { EXCHANGES } from '../../../../src/solver/auto/tuning.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { fleetMargin, lackIn } from '../../../../src/solver/reserve/outage-margin.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../../generate/fleet.ts';
@@ -19,7 +20,7 @@ import { instance, objectives, valuesOf } from '../brute-force-compare.ts';
 import { reservedOptimum } from '../brute-force-reserve.ts';
 import { strandingShare } from '../kube-scheduler.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const reserve = { rollouts: true, nodeLoss: true };
 const ZONE = 'topology.kubernetes.io/zone';
 

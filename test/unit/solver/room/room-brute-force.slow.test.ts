@@ -1,16 +1,17 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { prepareCheck } from '../../../../src/model/check/index.ts';
 import { minBigint, money } from '../../../../src/model/decimal.ts';
 import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { random } from '../../../generate/random.ts';
 import { roomRequest } from '../../../generate/room.ts';
 import { reachable } from '../brute-force.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const SEEDS = process.env['RESTOW_LONG'] ? 300 : 16;
 type Places = NonNullable<Plan['room']>['places'];
 

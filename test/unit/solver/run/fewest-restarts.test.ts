@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { screenAdvice } from '../../../../client/terminal/first-screen.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { forFigure } from '../../../../src/model/options/for-figure.ts';
 import { forRun } from '../../../../src/model/options/for-run.ts';
 import { startFrom } from '../../../../src/model/options/from.ts';
@@ -7,11 +8,11 @@ import { reportOn } from '../../../../src/planning/report/report.ts';
 import { STEPS } from '../../../../src/planning/report/step-rules.ts';
 import { proofText, status } from '../../../../src/planning/report/wording.ts';
 import { explain } from '../../../../src/reasons/explain.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solveStep } from '../../../../src/solver/solve-step.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const node = (name, pricePerHour = 1) => ({ name, pricePerHour, allocatable: { cpu: 40 } });
 const app = (name, cpu, replicas, more = {}) => ({ name, requests: { cpu }, replicas, ...more });
 

@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { GOALS, type Goal, goalOf } from '../../../../src/model/options/goals.ts';
 import { type Options, STRATEGY_CHOICES } from '../../../../src/model/options.ts';
 import type { PlanRequest } from '../../../../src/model/read-request.ts';
 import { explain } from '../../../../src/reasons/explain.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { STEP } from '../../../../src/solver/run/run-strategy.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { afterOutage, everyTenthNode } from '../../../generate/grown.ts';
 import { splitTeams, withPending } from '../../../generate/scaled.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const teams = splitTeams(30, 2, 3);
 const asking = (options: Options, snapshot = teams): PlanRequest => ({ snapshot, options });
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { readExample } from '../../../../scripts/examples/read.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { PlanRequest } from '../../../../src/model/read-request.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { prepare } from '../../../../src/solver/prepare.ts';
 import { decodeRun, encodeRun } from '../../../../src/solver/run/run-state.ts';
 import { isOver, nextStep, outcomeOf, type Run } from '../../../../src/solver/run/run-strategy.ts';
@@ -14,7 +15,7 @@ import { mixedOptions, mixedSnapshot } from '../../../generate/mixed-request.ts'
 import { tinySnapshot } from '../../../generate/tiny-snapshot.ts';
 import { withTraffic } from '../../../generate/traffic.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 function drawn(request: object): PlanRequest {
   const workload = drawWorkload({ kind: 'applications', ...request });
@@ -26,7 +27,7 @@ function drawn(request: object): PlanRequest {
 async function inSteps(question: PlanRequest): Promise<SolvedStep[]> {
   const steps: SolvedStep[] = [];
   for (let state: Uint8Array | undefined; !steps.at(-1)?.isOver; state = steps.at(-1)?.state.slice())
-    steps.push(await solveStep(question, createEngine(loadHighsNode), 'test', state));
+    steps.push(await solveStep(question, createEngine(loadHighs), 'test', state));
   return steps;
 }
 
@@ -107,7 +108,7 @@ test.each(STRATEGIES)('$name resumes from its bytes after every step', async (st
     let stored = encodeRun(whole);
     for (let steps = 1; steps < 8 && !isOver(whole, 1e6); steps++) {
       whole = await step(whole);
-      const again = await step(decodeRun(stored), createEngine(loadHighsNode));
+      const again = await step(decodeRun(stored), createEngine(loadHighs));
       expect(outcomeOf(strategy, again)).toEqual(outcomeOf(strategy, whole));
       stored = encodeRun(again);
       resumed++;

@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
 import { report } from '../../../../client/library.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import { readPlanRequest } from '../../../../src/model/read-request.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { solveStep } from '../../../../src/solver/solve-step.ts';
 import { drawFleet, fleetSnapshot } from '../../../generate/fleet.ts';
 import { smallCluster } from '../../../generate/small-cluster.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const snapshot = fleetSnapshot(drawFleet(20, 1));
 const planOf = async (options: Options) => (await solve(snapshot, options, engine, 'test')).plan;
 
@@ -37,7 +38,7 @@ test.each(['100%', 1, '-1%', '', '%', 'small', true])('the gap %j is refused', (
 test('a search that is interrupted inside HiGHS gives a plan that its work limit reproduces', async () => {
   const small = fleetSnapshot(drawFleet(4, 1));
   let asked = 0;
-  const hurried = createEngine(loadHighsNode, () => ++asked > 1);
+  const hurried = createEngine(loadHighs, () => ++asked > 1);
   const { plan } = await solve(small, { strategy: 'ilp' }, hurried, 'test');
   expect(plan.options.workLimit).toBe(plan.work);
   expect(

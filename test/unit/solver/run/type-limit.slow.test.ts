@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { plan, toSnapshot } from '../../../../client/library.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { DEFAULT_WORK_LIMIT, type Options } from '../../../../src/model/options.ts';
 import type { TypeLimit } from '../../../../src/model/problem/type-limit.ts';
 import { withDefaults } from '../../../../src/model/request/defaults.ts';
@@ -8,14 +9,14 @@ import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { withPermissions } from '../../../../src/planning/solve-request.ts';
 import { SMALL } from '../../../../src/solver/auto/tuning.ts';
 import { rankedTypes } from '../../../../src/solver/core/chosen-types.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { toSchedule } from '../../../../src/solver/core/schedule.ts';
 import { prepare } from '../../../../src/solver/prepare.ts';
 import { decodeRun, encodeRun } from '../../../../src/solver/run/run-state.ts';
 import { nextStep, type Run, runStrategy } from '../../../../src/solver/run/run-strategy.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../../generate/fleet.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const names = Array.from({ length: 32 }, (_, i) => `old-${i}`);
 const snapshot: Snapshot = {
   nodes: names.map((name) => ({ name, pricePerHour: 30, allocatable: { cpu: 8 } })),

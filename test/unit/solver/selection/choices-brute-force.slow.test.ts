@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { money } from '../../../../src/model/decimal.ts';
 import { withOpenable } from '../../../../src/model/options/openable.ts';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { drawnChoices, drawnTypes, withGroupLimit, withSpot } from '../../../generate/choices.ts';
 import { random } from '../../../generate/random.ts';
 import { tinySnapshot } from '../../../generate/tiny-snapshot.ts';
@@ -55,7 +56,7 @@ function refuted(plan: Plan, best: readonly bigint[], all: readonly (readonly bi
 test('with operator options, no tiny plan is refuted by brute force or rejected, and small ones are proved', {
   timeout: 3_600_000,
 }, async () => {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   const count = isLong ? 3_000 : 60;
   const tally = { questions: 0, moving: 0, binding: 0, unmet: 0, proved: 0 };
   const faults: string[] = [];
@@ -100,7 +101,7 @@ test.each(['types', 'capacity'])(
     timeout: 3_600_000,
   },
   async (limit) => {
-    const engine = createEngine(loadHighsNode);
+    const engine = createEngine(loadHighs);
     const count = isLong ? 600 : 30;
     const tally = { binding: 0, best: 0 };
     const faults: string[] = [];

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const STRATEGIES = ['exact', 'ilp', 'search', 'heuristic'] as const;
 
 /** n1(4,$1){A2} n2(4,$9){B2} n3(4,$2){}: B fits n1, so the expensive node goes. */

@@ -1,12 +1,13 @@
 /** A part of the cluster that can save nothing leaves the others' saving alone, apart from the search's noise. */
 
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { defaultAlpha, type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Snapshot, Workload } from '../../../../src/model/snapshot.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
 import { complete } from '../../../../src/model/values/steps.ts';
 import { replicasOf } from '../../../../src/solver/auto/packing/replicas.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { EMPTY_SCHEDULE } from '../../../../src/solver/core/schedule.ts';
 import { sum } from '../../../../src/solver/core/sum.ts';
 import { relaxationBounds } from '../../../../src/solver/costs/levels.ts';
@@ -30,7 +31,7 @@ import { reservedOptimum } from '../brute-force-reserve.ts';
 import { faultsOf } from '../cold-start.ts';
 
 const FACTOR = process.env['RESTOW_LONG'] ? 10 : 1;
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const reserve = { rollouts: true, nodeLoss: true };
 
 const fleetOf = (nodes: number, seed: number): Snapshot =>

@@ -1,23 +1,24 @@
 /** Applications that latency limits tie together, in regions that have zones. */
 
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { applyPlan } from '../../../../src/model/apply-plan.ts';
 import { startFrom } from '../../../../src/model/options/from.ts';
 import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { reachOf } from '../../../../src/solver/selection/reachable.ts';
 import { type MigrationShape, migration } from '../../../generate/migration.ts';
 import { tiedPair } from '../../../generate/tied-pair.ts';
 import { service } from '../../../generate/zoned-regions.ts';
 import { planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 function planFor(shape: MigrationShape, more: Options = {}) {
   const { snapshot, options } = migration({ nodes: 6, ...shape });
-  return planOf(snapshot, { ...options, workLimit: 300_000, gap: 0.02, ...more }, engine);
+  return planOf(snapshot, { ...options, workLimit: 150_000, gap: 0.02, ...more }, engine);
 }
 
 /** Today's nodes are named n0, n1 and so on, and the others after their region. */

@@ -1,12 +1,13 @@
 /** Every pool that can shrink is searched in full, whichever of them is the main one. */
 import { expect, test } from 'vitest';
 import { afterPlainDrain } from '../../../../bench/pools/plain-drain.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { Problem } from '../../../../src/model/problem.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import type { ReservedProblem } from '../../../../src/solver/reserve/scenarios.ts';
 import { Simulation } from '../../../../src/solver/reserve/simulation.ts';
 import { solve } from '../../../../src/solver/solve.ts';
@@ -16,7 +17,7 @@ import { type PoolName, poolCluster } from '../../../generate/pools.ts';
 import { range } from '../../../generate/zoned-regions.ts';
 import { faultsOf } from '../cold-start.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const OPTIONS: Options = { reserve: { rollouts: true, nodeLoss: true } };
 const FOUR_POOLS: PoolName[] = ['system', 'general', 'memory', 'arm'];
 

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Problem, Schedule } from '../../../../src/model/problem.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { complete } from '../../../../src/model/values/steps.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { rowsOf } from '../../../../src/solver/core/schedule.ts';
 import { evaluate } from '../../../../src/solver/costs/levels.ts';
 import { applyRows, initialProgress, priceOf } from '../../../../src/solver/costs/progress.ts';
@@ -22,7 +23,7 @@ import { random } from '../../../generate/random.ts';
 import { tinySnapshot } from '../../../generate/tiny-snapshot.ts';
 
 const FACTOR = process.env['RESTOW_LONG'] ? 15 : 1;
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 test('the dual simplex agrees with HiGHS, also after rows are added and bounds change', async () => {
   const outcomes = { optimal: 0, infeasible: 0 };

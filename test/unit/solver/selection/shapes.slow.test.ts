@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { LATENCY_MODES, type Options } from '../../../../src/model/options.ts';
 import { mayArrive } from '../../../../src/model/problem.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { rowsOf } from '../../../../src/solver/core/schedule.ts';
 import { leastCommunication } from '../../../../src/solver/costs/least-communication.ts';
 import { evaluate } from '../../../../src/solver/costs/levels.ts';
@@ -24,7 +25,7 @@ import { tinySnapshot } from '../../../generate/tiny-snapshot.ts';
 import { tightSnapshot } from '../brute-force-tight.ts';
 
 const FACTOR = process.env['RESTOW_LONG'] ? 20 : 1;
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 
 async function planOf(snapshot: Snapshot, options: Options) {
   const { plan, rejected } = await solve(snapshot, options, engine, 'test');

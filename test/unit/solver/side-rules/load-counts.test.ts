@@ -5,7 +5,7 @@ import { toProblem } from '../../../../src/model/to-problem.ts';
 import { type ScheduleRow, toSchedule } from '../../../../src/solver/core/schedule.ts';
 import { SideCounts } from '../../../../src/solver/side-rules/side-counts.ts';
 import { random } from '../../../generate/random.ts';
-import { violationsOf } from '../checked-schedule.ts';
+import { checkerOf } from '../checked-schedule.ts';
 
 const NODES = 6;
 const OPTIONS = { keepLoad: true };
@@ -52,6 +52,7 @@ describe.each(['same-zone', 'same-node', 'node-local'] as const)('the load rule 
       const { snapshot, problem, counts } = cluster(
         [draw.int(2, 7), 4, 3, 2].map((length) => Array.from({ length }, () => draw.int(0, NODES - 1))),
       );
+      const violationsOf = checkerOf(snapshot, OPTIONS, problem);
       let rows: ScheduleRow[] = [];
       for (let trial = 0; trial < 30; trial++) {
         const group = draw.int(0, problem.groups - 1);
@@ -65,7 +66,7 @@ describe.each(['same-zone', 'same-node', 'node-local'] as const)('the load rule 
         const [, target, slot] = row;
         const changed = known ? rows.filter((each) => each !== known) : [...rows, row];
         counts.change(group, target, slot, known ? -1 : 1);
-        const holds = violationsOf(snapshot, OPTIONS, problem, toSchedule(changed)).length === 0;
+        const holds = violationsOf(toSchedule(changed)).length === 0;
         expect(counts.holds(group, target, slot), `seed ${seed}, trial ${trial}`).toBe(holds);
         verdicts.push(holds);
         if (holds) rows = changed;

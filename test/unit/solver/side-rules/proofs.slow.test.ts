@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { type Options, resolveOptions } from '../../../../src/model/options.ts';
 import type { Problem } from '../../../../src/model/problem.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import type { StepResult, Strategy } from '../../../../src/solver/core/strategy.ts';
 import { evaluate, levelsOf } from '../../../../src/solver/costs/levels.ts';
 import { exact } from '../../../../src/solver/exact/exact.ts';
@@ -27,7 +28,7 @@ function sideProblem(i: number): Problem {
 const FIRST = Number(process.env['RESTOW_FIRST'] ?? 0);
 
 async function compareAll(strategy: Strategy, count: number): Promise<{ moving: number; matters: number }> {
-  const engine = createEngine(loadHighsNode);
+  const engine = createEngine(loadHighs);
   const counts = { moving: 0, matters: 0 };
   for (let i = FIRST; i < FIRST + count; i++) {
     const problem = sideProblem(i);

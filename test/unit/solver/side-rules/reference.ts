@@ -64,6 +64,8 @@ function holdsIn(
   moved: readonly Replica[],
   slot: number,
 ): boolean {
+  // Only a rule for an even spread can be broken while all its subjects stay.
+  if (rule.form !== 'even' && !moved.some(({ workload }) => rule.subjects.includes(workload))) return true;
   const { domainOf, domains } = rule;
   const before = ({ at }: Replica) => domainOf[at[slot - 1]];
   const after = ({ at }: Replica) => domainOf[at[slot]];

@@ -12,7 +12,7 @@ import { random } from '../../../generate/random.ts';
 import { withSpreadRules } from '../../../generate/spread-rules.ts';
 import { tinySnapshot } from '../../../generate/tiny-snapshot.ts';
 import { withTraffic } from '../../../generate/traffic.ts';
-import { violationsOf } from '../checked-schedule.ts';
+import { checkerOf } from '../checked-schedule.ts';
 
 const SEEDS = process.env['RESTOW_LONG'] ? 4200 : 210;
 const VARIANTS = [
@@ -32,6 +32,7 @@ test('isFeasible agrees with the checker on random schedules', () => {
     const snapshot = canonicalSnapshot(VARIANTS[seed % VARIANTS.length](seed));
     const options = { latencyIn: LATENCY_MODES[seed % 3], allowRecreate: true };
     const problem = toProblem(snapshot, resolveOptions(snapshot, options));
+    const violationsOf = checkerOf(snapshot, options, problem);
     const draw = random(seed);
     let rows: ScheduleRow[] = [];
     for (let step = 0; step < 8 && problem.groups > 0; step++) {
@@ -39,7 +40,7 @@ test('isFeasible agrees with the checker on random schedules', () => {
       const moved = rows.filter(([other]) => other === group).length;
       if (moved === problem.groupCount[group] || target === problem.groupNode[group]) continue;
       const tried: ScheduleRow[] = [...rows, [group, target, draw.int(1, 3), 1]];
-      const violations = violationsOf(snapshot, options, problem, toSchedule(tried));
+      const violations = violationsOf(toSchedule(tried));
       expect(isFeasible(problem, toSchedule(tried)), `seed ${seed}: ${violations[0]?.message}`).toBe(
         violations.length === 0,
       );

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import { LIMITS } from '../../../../src/model/limits.ts';
 import { LATENCY_MODES, resolveOptions } from '../../../../src/model/options.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { toProblem } from '../../../../src/model/to-problem.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { toSchedule } from '../../../../src/solver/core/schedule.ts';
 import { evaluate } from '../../../../src/solver/costs/levels.ts';
 import { search } from '../../../../src/solver/search/index.ts';
@@ -56,7 +57,7 @@ test.each([
 ] as const)(
   'with the option, $strategy returns a curve that ends in its plan and passes the checker',
   async ({ strategy, larger }) => {
-    const engine = createEngine(loadHighsNode);
+    const engine = createEngine(loadHighs);
     let points = 0;
     for (let seed = 0; seed < 120; seed++) {
       const snapshot = seed % larger === 0 ? largerSnapshot(seed) : tinySnapshot(seed);

@@ -1,13 +1,14 @@
 import { describe, expect, test } from 'vitest';
+import { loadHighs } from '../../../../server/highs.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { readPlanRequest } from '../../../../src/model/read-request.ts';
 import { type Snapshot, workloadKey } from '../../../../src/model/snapshot.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { CHATTY, CROWDED, LATE, regions } from '../../../generate/regions.ts';
 import { movesOf, planOf } from '../planned.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 function plan(snapshot: Snapshot, options: object = {}): Promise<Plan> {
   const read = readPlanRequest({ snapshot, options });
   if ('errors' in read) throw new Error(read.errors[0].message);

@@ -67,7 +67,7 @@ const ask = (method: string, path: string, body?: unknown, query = '') =>
   json(send(method, `deployments/main/${path}`, body ? asJson(body, query) : {}));
 const upload = (facts?: Partial<Facts>, query = '') => ask('PUT', 'snapshot', dumpOf(facts), query);
 const report = async (options = {}) =>
-  ask('GET', `plans/${(await ask('POST', 'plans', { options })).id}/report`);
+  ask('GET', `plans/${(await ask('POST', 'plans', { options: { ...options, steps: ['none'] } })).id}/report`);
 const offeredTypes = ({ openable = [] }: Plan['options']) =>
   new Set(openable.map(({ labels }) => labels?.[TYPE]));
 

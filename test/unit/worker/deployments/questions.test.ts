@@ -14,6 +14,7 @@ const TABLES = ['deployments', 'deployment_plans', 'deployment_snapshots', 'depl
 const stored = () =>
   Promise.all(TABLES.map(async (table) => (await env.DB.prepare(`SELECT * FROM ${table}`).all()).results));
 const NO_STEPS = { steps: ['restarts'] };
+const ONE_STEP = { steps: ['instance-types'] };
 
 test.each([
   ['nothing', {}],
@@ -44,7 +45,7 @@ test('a question may be empty or a query, and its answer follows the deployment'
 });
 
 test("a question's jobs belong to the deployment, and emit no event", async () => {
-  const { ask, send, finishJobs } = await shop();
+  const { ask, send, finishJobs } = await shop({ ...SAFEGUARDS, ...ONE_STEP });
   const before = await stored();
   const prefer = { Prefer: 'respond-async' };
   let answer = await send('POST', '/reports', {}, prefer);
@@ -83,7 +84,7 @@ test.each([
 
 test("a step's options give the step's plan, for that plan alone", async () => {
   const { ask, plan } = await shop({});
-  const { steps } = await ask('GET', `${await plan()}/report`);
+  const { steps } = await ask('GET', `${await plan({ options: ONE_STEP })}/report`);
   const step = steps.find(({ id }: { id: string }) => id === 'instance-types');
   expect(step.status).toBe('saves');
   const planned = await ask('GET', await plan({ options: step.options }));
@@ -129,7 +130,7 @@ test("an alert's report offers a step, which is asked, planned, approved and cla
   await finishJobs();
   const { steps } = await ask('GET', '/plans/latest/report');
   const { options, monthlySaving } = steps.find(({ id }: { id: string }) => id === 'instance-types');
-  const answer = await ask('POST', '/reports', { options });
+  const answer = await ask('POST', '/reports', { options, ...NO_STEPS });
   expect(answer.monthlySaving).toBe(monthlySaving);
 
   const path = await plan({ options });

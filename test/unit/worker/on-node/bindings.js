@@ -1,10 +1,11 @@
 /** Stands in for the `cloudflare:` modules and the Worker's engine, so that the API tests also run on the Node platform. */
 import { DatabaseSync } from 'node:sqlite';
 import { migrate, migrationNames } from '../../../../server/database.ts';
+import { loadHighs } from '../../../../server/highs.ts';
 import { createNodeRuntime } from '../../../../server/platform.ts';
 import { asD1 } from '../../../../server/sqlite-d1.ts';
 import { readSettings } from '../../../../src/platform/settings.ts';
-import { createEngine, loadHighsNode } from '../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../src/solver/core/highs.ts';
 
 /** Set by `npm run suite -- postgres`. */
 const server = process.env['RESTOW_TEST_POSTGRES'];
@@ -38,7 +39,7 @@ const { platform, fetch } = createNodeRuntime({
   log: (line) => console[line.level](JSON.stringify(line)),
 });
 
-export const engine = createEngine(loadHighsNode);
+export const engine = createEngine(loadHighs);
 export const env = {
   DB: db,
   TEST_MIGRATIONS: migrationNames(),

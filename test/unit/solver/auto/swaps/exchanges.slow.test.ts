@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { FAMILIES } from '../../../../../bench/regret/families.ts';
 import { check, plan } from '../../../../../client/library.ts';
+import { loadHighs } from '../../../../../server/highs.ts';
 import type { Options } from '../../../../../src/model/options.ts';
 import { withDefaults } from '../../../../../src/model/request/defaults.ts';
 import type { Snapshot } from '../../../../../src/model/snapshot.ts';
@@ -9,7 +10,7 @@ import { Packing } from '../../../../../src/solver/auto/packing/packing.ts';
 import { replicasOf } from '../../../../../src/solver/auto/packing/replicas.ts';
 import { LossEstimate } from '../../../../../src/solver/auto/swaps/loss-estimate.ts';
 import { Swaps } from '../../../../../src/solver/auto/swaps/swaps.ts';
-import { createEngine, loadHighsNode } from '../../../../../src/solver/core/highs.ts';
+import { createEngine } from '../../../../../src/solver/core/highs.ts';
 import { Rng } from '../../../../../src/solver/core/rng.ts';
 import { EMPTY_SCHEDULE } from '../../../../../src/solver/core/schedule.ts';
 import type { Strategy } from '../../../../../src/solver/core/strategy.ts';
@@ -23,7 +24,7 @@ import { drawFleet, fleetSnapshot } from '../../../../generate/fleet.ts';
 import { nodeGroupsRequest } from '../../../../generate/node-groups.ts';
 import { poolCluster } from '../../../../generate/pools.ts';
 
-const engine = createEngine(loadHighsNode);
+const engine = createEngine(loadHighs);
 const RESERVED: Options = { reserve: { rollouts: true, nodeLoss: true } };
 
 const reserved = (snapshot: Snapshot) => ({ snapshot, options: RESERVED });
