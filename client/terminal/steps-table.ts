@@ -9,6 +9,8 @@ import { conditionText, markedTitle } from '../../src/planning/report/steps.ts';
 import { roughly } from '../../src/planning/report/wording.ts';
 import { wrapped } from './layout.ts';
 
+const GLUE = '\u00a0';
+
 type Steps = Pick<Report, 'steps' | 'currency' | 'isEstimated' | 'plan' | 'statedFlags' | 'monthlyBill'>;
 
 /** A terminal gets each row as soon as its step has ended. */
@@ -36,8 +38,10 @@ export class StepsTable {
   end({ steps, untried = [] }: ShortReport): string[] {
     const rows = steps.flatMap((step) => this.add(step));
     if (untried.length === 0) return rows;
-    const text = `Not tried: ${untried.map((flags) => flags.join(' ')).join(', ')}. -o wide prices every step.`;
-    return [...rows, ...(this.#shown.size === 0 ? [''] : []), ...wrapped(text, this.#width)];
+    // No line ends between a flag and its value.
+    const text = `Not priced here: ${untried.map((flags) => flags.join(GLUE)).join(', ')}. See -o${GLUE}wide.`;
+    const lines = wrapped(text, this.#width).map((line) => line.replaceAll(GLUE, ' '));
+    return [...rows, ...(this.#shown.size === 0 ? [''] : []), ...lines];
   }
 }
 

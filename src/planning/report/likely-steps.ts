@@ -1,7 +1,7 @@
 /** Guesses without a search which steps of a report would save most. */
 
 import type { Solved } from '../solve-request.ts';
-import type { Report, StepId } from './format.ts';
+import type { Report, Step, StepId } from './format.ts';
 import { openSteps } from './steps.ts';
 import { monthlyAmount } from './wording.ts';
 
@@ -13,7 +13,7 @@ const USUAL_SHARES: Partial<Record<StepId, number>> = {
   'cross-regions': 0.2,
   arm: 0,
 };
-/** The share of the idle capacity that is guessed for a safeguard which keeps nodes, if no blocker counts them. */
+/** The share of the idle capacity and the traffic that is guessed for a safeguard, if no blocker counts its nodes. */
 const SAFEGUARD_SHARE = 0.25;
 /** A blocked node also misses the saving of a cheaper type, which is guessed as this share of its price. */
 const TYPE_SHARE = 0.1;
@@ -23,8 +23,8 @@ const LEAST_SHARE = 0.01;
 export interface LikelySteps {
   /** The steps to search. */
   readonly chosen: readonly StepId[];
-  /** The own flags of each other step that can apply. */
-  readonly others: readonly (readonly string[])[];
+  /** All steps that can apply, each with its own flags. */
+  readonly open: readonly Pick<Step, 'id' | 'flags'>[];
 }
 
 /** @param report on the plan, without steps */
@@ -37,7 +37,7 @@ export function likelySteps(first: Solved, report: Report, most: number): Likely
     .sort((a, b) => b.gain - a.gain)
     .slice(0, most)
     .map(({ id }) => id);
-  return { chosen, others: open.filter(({ id }) => !chosen.includes(id)).map(({ flags }) => flags) };
+  return { chosen, open };
 }
 
 /** An amount per month, which only ranks the steps. */
@@ -63,5 +63,5 @@ function guessedGain(id: StepId, { monthlyBill, cluster, nodes, blockers, plan }
   if (id === 'restarts') return freed('recreate', 'empty-dir');
   if (id === 'only-copy') return freed('only-copy');
   if (id === 'local-routing') return traffic;
-  return traffic + SAFEGUARD_SHARE * idle;
+  return SAFEGUARD_SHARE * (traffic + idle);
 }

@@ -72,13 +72,16 @@ export function gapOf(plan: Plan): number {
 }
 
 /**
- * A figure's search ends early with calls, and where waiting pods count for the reserve. That does not matter once its
+ * A figure's search ends early at a work limit, with calls, and where waiting pods count for the reserve. That does not matter once its
  * bound has come within 1 % of its saving.
  */
 export function lowerBoundField(plan: Plan, first: Solved): { isLowerBound?: true } {
   const { objective, options, room } = plan;
   const mayEndEarly =
-    objective.traffic || objective.communication || (options.reserve && room?.places.length);
+    plan.stoppedBy === 'work-limit' ||
+    objective.traffic ||
+    objective.communication ||
+    (options.reserve && room?.places.length);
   if (!isForFigure(plan) || !mayEndEarly) return {};
   const saving = signedMoney(first.plan.bill.whole.before) - signedMoney(plan.bill.after);
   return 100n * gapAmount(plan) >= saving ? { isLowerBound: true } : {};

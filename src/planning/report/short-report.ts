@@ -3,18 +3,21 @@
 import { keepsAllNodes } from '../../model/options/goals.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Solve, Solved } from '../solve-request.ts';
+import { unweighedTraffic } from '../unweighed-traffic.ts';
 import { gradualMove, withRepair } from './call-offers.ts';
 import type { Report, Step } from './format.ts';
-import { type LikelySteps, likelySteps } from './likely-steps.ts';
+import { likelySteps } from './likely-steps.ts';
 import { NoSearchLeft } from './price-setting.ts';
 import { completeReport } from './report.ts';
 import { roomOffer } from './room.ts';
 
 const MOST_SEARCHES = 3;
+/** Work units that take about a second. */
+const LONG_PLAN = 500_000;
 
 export interface ShortReport extends Report {
-  /** The flags of the steps that can apply, and were not searched. */
-  readonly untried?: LikelySteps['others'];
+  /** The flags of the steps that can apply, and were not searched to an end. */
+  readonly untried?: readonly (readonly string[])[];
 }
 
 /**
@@ -37,11 +40,15 @@ export async function shortReport(
     remedies.getOrInsertComputed(JSON.stringify(request.options), () => counting(request));
   await roomOffer(first, plain.resilience, remedy);
   await gradualMove(first, await withRepair(first, remedy), remedy);
-  const { chosen, others } = likelySteps(first, plain, left);
+  // With traffic that the objective leaves out, no step's search may end early, so each takes longer than the plan.
+  if (unweighedTraffic(first.plan) > 0n && first.plan.work > LONG_PLAN) left = Math.min(left, 1);
+  const { chosen, open } = likelySteps(first, plain, left);
   const report = await completeReport(
     { ...first, onlySteps: chosen },
     (request) => remedies.get(JSON.stringify(request.options)) ?? counting(request),
     onStep,
   );
-  return { ...report, untried: others };
+  const isOpen = ({ id }: Pick<Step, 'id'>): boolean =>
+    !chosen.includes(id) || report.steps.some((step) => step.id === id && step.status === 'unsettled');
+  return { ...report, untried: open.filter(isOpen).map(({ flags }) => flags) };
 }

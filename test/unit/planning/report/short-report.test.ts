@@ -41,7 +41,7 @@ test("three searches price types, spot nodes and the zone's room, and a line nam
   expect(asked).toHaveLength(3);
   expect(report.steps.map(({ id }) => id)).toEqual(['consolidate', 'instance-types', 'spot', 'zone-room']);
   expect(lines.map((line) => line.trim())).toContain('--catalog --types-per-group 1 --spot');
-  expect(lines.at(-1)).toMatch(/^Not tried: --allow-recreate, --arm.*-o wide/);
+  expect(lines.at(-1)).toMatch(/^Not priced here: --allow-recreate, --arm.*-o wide/);
 });
 
 test('the remedy for a pending pod takes one of the three', async () => {
