@@ -22,6 +22,7 @@ import {
   asPermitted,
   atTodaysOffers,
   type Judged,
+  judgeForPerson,
   judgeStored,
   minimumSavingOf,
   NO_MOVES,
@@ -52,7 +53,27 @@ export async function judgeClaim(
   const latest = asPermitted(await latestSnapshot(store, found), found.plan);
   const terms = await termsOf(store, found, latest);
   if (!terms) return NO_MOVES;
-  const { plan, changedOptions } = terms;
+  return (await refusedByOptions(store, found, terms, latest, repairs)) ?? { ...verdict, terms };
+}
+
+/** Whether a person may approve the plan. One that cannot start under today's options would only lapse at its claim. */
+export async function judgeApproval(store: TenantStore, found: Judged): Promise<Verdict> {
+  const verdict = await judgeForPerson(store, found);
+  if (verdict.objection) return verdict;
+  const changed = await limitsSince(store, found, await storedOptions(store, found.deployment));
+  if (Object.keys(changed).length === 0) return verdict;
+  const latest = asPermitted(await latestSnapshot(store, found), found.plan);
+  const terms = await termsOf(store, found, latest);
+  return terms ? ((await refusedByOptions(store, found, terms, latest)) ?? verdict) : NO_MOVES;
+}
+
+async function refusedByOptions(
+  store: TenantStore,
+  found: Judged,
+  { plan, changedOptions }: ClaimTerms,
+  latest: Snapshot,
+  repairs?: boolean,
+): Promise<Verdict | undefined> {
   const broken = protectedChanges(
     changedOptions,
     latest,
@@ -66,7 +87,7 @@ export async function judgeClaim(
   }
   return broken.length > 0
     ? { holds: false, objection: `the deployment's options have changed: ${broken[0]}` }
-    : { ...verdict, terms };
+    : undefined;
 }
 
 /** @returns undefined if the plan's moves are no longer stored */

@@ -30,7 +30,6 @@ export function priceMistakes(
   settings: PriceSettings,
 ): Mistake[] {
   const { nodePrices = {}, commitments } = settings;
-  const all = new Prices(settings, new Warnings());
   const ofFile = new Prices({ ...settings, nodeTotalHourlyCost: [] }, new Warnings());
   const isNamed = (name: string): boolean => Object.hasOwn(nodePrices, name);
   const { annotated = [], listed = [] } = Object.groupBy(nodes, (node) => {
@@ -48,7 +47,7 @@ export function priceMistakes(
     ...monthly(listed, Object.keys(nodePrices).length > 0 ? 'nodePrices' : 'prices'),
     ...monthly(annotated, 'objects'),
     ...trafficInCents(settings),
-    ...(nodes.some((node) => all.isStated(node)) ? [] : noPriceMatches(nodes, settings)),
+    ...noPriceMatches(nodes, settings),
     ...fractionalDiscounts({ commitments }),
     ...commitmentsOfSeveralClouds({ nodes: snapshot.nodes, commitments }),
     ...noCommitmentMatches({
@@ -59,7 +58,9 @@ export function priceMistakes(
 }
 
 /** Rows that price a catalog's types need not match a running node. */
-function noPriceMatches(nodes: readonly ClusterNode[], settings: PriceSettings): Mistake[] {
+export function noPriceMatches(nodes: readonly ClusterNode[], settings: PriceSettings): Mistake[] {
+  const prices = new Prices(settings, new Warnings());
+  if (nodes.some((node) => prices.isStated(node))) return [];
   const [node] = nodes;
   const running = new Set(nodes.map(({ instanceType = '' }) => folded(instanceType)));
   const offered = new Set(settings.catalog?.prices?.map(({ instanceType }) => folded(instanceType)));
@@ -69,7 +70,7 @@ function noPriceMatches(nodes: readonly ClusterNode[], settings: PriceSettings):
     (offered.has(folded(instanceType)) || cpu !== undefined || settings.opensNodes === true);
   if (!node || rows.some(isForNewNodes) || rows.length + Object.keys(settings.nodePrices ?? {}).length === 0)
     return [];
-  const needs = new Prices(settings, new Warnings()).describe(node);
+  const needs = prices.describe(node);
   return [
     {
       path: [rows.length > 0 ? 'prices' : 'nodePrices'],

@@ -92,7 +92,8 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       tags: ['deployments'],
       scope: 'admin',
       summary: 'Delete a deployment',
-      description: 'Also deletes its options, snapshots, plans and jobs.',
+      description:
+        "Also deletes its options, snapshots, plans and jobs. The cached plans of its questions name its workloads, and stay readable at `GET /v1/plans/{id}` until the cache's retention ends.",
       request: { params: deploymentParams },
       responses: { 204: { description: 'Deleted.' } },
     },

@@ -38,7 +38,9 @@ export const DeploymentSnapshot = z
     warnings: z
       .array(z.string())
       .optional()
-      .describe('In the answer to an upload: the settings that were ignored.'),
+      .describe(
+        'In the answer to an upload: the settings that were ignored, the stored limits that were kept or removed, and the pins that were lifted.',
+      ),
   })
   .meta({ id: 'DeploymentSnapshot', description: 'Metadata of a stored snapshot.' });
 
@@ -47,6 +49,12 @@ export const Deployment = z
     name: PlainName,
     createdAt: Moment,
     snapshot: DeploymentSnapshot,
+    revision: z
+      .string()
+      .optional()
+      .describe(
+        'Changes with the stored options, the compliance rules and each claim. Read open reviews again then.',
+      ),
     boundClusterId: z.string().optional().describe('The only cluster whose snapshots are accepted.'),
     hasRefusedCluster: z.boolean().optional().describe('True if that binding has refused an upload.'),
     overview: DeploymentOverview.optional(),
@@ -103,11 +111,12 @@ export function snapshotWithBill(snapshot: StoredSnapshot): z.infer<typeof Deplo
 }
 
 export function deploymentShown({ deployment, snapshot }: KnownDeployment): z.infer<typeof Deployment> {
-  const { name, createdAt, clusterId } = deployment;
+  const { name, createdAt, clusterId, options, complianceVersion, claims } = deployment;
   return {
     name,
     createdAt: moment(createdAt),
     snapshot: snapshotShown(snapshot),
+    revision: [complianceVersion, claims, options].join('-'),
     ...(clusterId && { boundClusterId: clusterId }),
     ...(deployment.hasRefusedCluster === 1 && { hasRefusedCluster: true }),
   };

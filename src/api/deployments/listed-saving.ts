@@ -3,12 +3,13 @@
  * list is first read after a change, so that neither uploads nor scrapes of the metrics pay for it.
  */
 
-import { judgeClaim } from '../../approval/claim.ts';
-import { judgeForPerson, whyWithdrawn } from '../../approval/stored.ts';
+import { judgeApproval, judgeClaim } from '../../approval/claim.ts';
+import { type Judged, planOf, whyWithdrawn } from '../../approval/stored.ts';
 import type { Verdict } from '../../approval/verdict.ts';
 import type { Best } from '../../jobs/progress.ts';
 import { keepsAllNodes } from '../../model/options/goals.ts';
 import { withBill } from '../../model/upgrade/plan.ts';
+import { usesEstimates } from '../../planning/report/estimates.ts';
 import { SOLVER_VERSION } from '../../solver/version.ts';
 import {
   type OverviewRow,
@@ -17,13 +18,20 @@ import {
   verdictKey,
 } from '../../store/deployment-overview.ts';
 import { plansById, type StoredDeploymentPlan, stateNow } from '../../store/deployment-plans.ts';
-import { deploymentByName, deploymentText, type KnownDeployment } from '../../store/deployments.ts';
+import {
+  deploymentByName,
+  deploymentText,
+  type KnownDeployment,
+  latestSnapshot,
+} from '../../store/deployments.ts';
 import { databaseFault } from '../../store/fault.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
 import { latestBill } from './stored-bills.ts';
 
 interface Figures extends Pick<Verdict, 'saving' | 'needsRepair'> {
   readonly isRefused: boolean;
+  /** Whether the plan opens nodes at estimated prices. */
+  readonly isEstimated?: boolean | undefined;
   /** That of the judged snapshot. Default: that of the plan. */
   readonly currency?: string | undefined;
 }
@@ -40,6 +48,7 @@ interface ListedSaving extends Figures {
 export interface PossibleSaving {
   readonly perHour?: string | undefined;
   readonly needsRepair?: boolean | undefined;
+  readonly isEstimated?: boolean | undefined;
   /** -1 if the newest plan is counted as waiting but cannot be approved, and 1 if it needs a new approval. */
   readonly moreWaiting?: number;
 }
@@ -55,7 +64,7 @@ export function listedSaving(
   inputs: readonly unknown[],
   at: number,
   { saving, needsRepair, objection }: Verdict,
-  more: Pick<ListedSaving, 'key' | 'currency'> = {},
+  more: Pick<ListedSaving, 'key' | 'currency' | 'isEstimated'> = {},
 ): string {
   return JSON.stringify({
     ...more,
@@ -105,16 +114,32 @@ async function judge(
   const found = { ...known, plan, now };
   const state = stateNow(plan, deployment, now);
   const isApproved = state === 'approved' && !(await whyWithdrawn(store, found));
-  const verdict = await (isApproved ? judgeClaim : judgeForPerson)(store, found);
+  const verdict = await (isApproved ? judgeClaim : judgeApproval)(store, found);
   const json = listedSaving([deployment.snapshot, state, SOLVER_VERSION], now, verdict, {
     key: verdictKey(deployment, plan),
     currency: (await latestBill(store, known))?.currency,
+    isEstimated: (await opensAtEstimates(store, found)) || undefined,
   });
   await store.db.batch([setListedSaving(store, plan, json)]).catch((error) => {
     // The list must also work on a full disk.
     if (databaseFault(error) === null) throw error;
   });
   return JSON.parse(json);
+}
+
+/** A summary does not list the new nodes, but they raise its peak price. */
+function mayOpenNodes(plan: StoredDeploymentPlan): boolean {
+  const { peak, before } = summaryOf(plan).cost;
+  return Number(peak) > Number(before);
+}
+
+async function opensAtEstimates(store: TenantStore, found: Judged): Promise<boolean> {
+  const plan = mayOpenNodes(found.plan) && (await planOf(store, found, found.plan.id));
+  if (!plan || !plan.opened?.length) return false;
+  return usesEstimates({
+    request: { snapshot: await latestSnapshot(store, found), options: plan.options },
+    plan,
+  });
 }
 
 /** Finds the possible savings for one request. */
@@ -184,7 +209,7 @@ export class PossibleSavings {
     verdict: Figures | undefined,
     currency: string,
   ): Promise<PossibleSaving | undefined> {
-    const { saving, needsRepair, isRefused } = verdict ?? {};
+    const { saving, needsRepair, isRefused, isEstimated } = verdict ?? {};
     const { cost, objective } = summaryOf(plan);
     if (
       isRefused ||
@@ -194,20 +219,34 @@ export class PossibleSavings {
     )
       return undefined;
     // A summary lacks the options. The whole plan is read only where money does not come first.
-    if (['weighted', 'price'].includes(objective.levels[0].name)) return { perHour: saving, needsRepair };
+    if (['weighted', 'price'].includes(objective.levels[0].name))
+      return { perHour: saving, needsRepair, isEstimated };
     const json = await deploymentText(this.#store, plan.deployment, plan.id);
-    return json && !keepsAllNodes(JSON.parse(json).options) ? { perHour: saving, needsRepair } : undefined;
+    return json && !keepsAllNodes(JSON.parse(json).options)
+      ? { perHour: saving, needsRepair, isEstimated }
+      : undefined;
   }
 
   async #verdict(row: OverviewRow, plan: StoredDeploymentPlan): Promise<Figures | undefined> {
-    const [store, now] = [this.#store, this.#now];
-    const state = stateNow(plan, row, now);
+    const state = stateNow(plan, row, this.#now);
     if (!['proposed', 'lapsed', 'approved', 'claimed'].includes(state)) return undefined;
     const own = { saving: summaryOf(plan).bill.whole.saved, isRefused: false };
     // Other options may offer the new nodes at other prices.
-    const hasOtherOptions = plan.plannedOptions !== null && plan.plannedOptions !== (row.options ?? '');
-    if (plan.snapshot === row.snapshot && (state === 'claimed' || !hasOtherOptions)) return own;
-    const stored = storedOf(plan);
+    const isAsPlanned =
+      plan.snapshot === row.snapshot && (state === 'claimed' || !hasOtherOptions(plan, row));
+    // Only a verdict knows whether the prices of new nodes are estimates.
+    if (isAsPlanned && !mayOpenNodes(plan)) return own;
+    const judged = await this.#judged(row, plan, state, own);
+    return isAsPlanned ? { ...own, isEstimated: judged?.isEstimated } : judged;
+  }
+
+  async #judged(
+    row: OverviewRow,
+    plan: StoredDeploymentPlan,
+    state: string,
+    own: Figures,
+  ): Promise<Figures | undefined> {
+    const [store, now, stored] = [this.#store, this.#now, storedOf(plan)];
     // A run is not judged again. After an upload, the bill shows a part of its saving.
     if (state === 'claimed') return stored?.inputs[0] === row.snapshot ? stored : undefined;
     if (!this.#judges) return stored ?? own;
@@ -220,6 +259,14 @@ export class PossibleSavings {
     this.#replicasLeft -= costOf(known.snapshot.replicas);
     return judge(store, known, plan, now);
   }
+}
+
+/** Plans of earlier releases do not say which options they were made under. */
+export function hasOtherOptions(
+  { plannedOptions }: StoredDeploymentPlan,
+  { options }: Pick<OverviewRow, 'options'>,
+): boolean {
+  return plannedOptions !== null && plannedOptions !== (options ?? '');
 }
 
 function summaryOf({ summary }: StoredDeploymentPlan): ReturnType<typeof withBill<Best>> {

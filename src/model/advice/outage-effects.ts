@@ -75,6 +75,24 @@ export class OutageEffects {
     };
   }
 
+  /** The places whose loss leaves pods without room today, and more of them after the plan. */
+  shorter(level: PlaceLevel, found: LevelEffects): string[] {
+    const { before, after } = this.#sides;
+    const short = new Set(found.before)
+      .intersection(new Set(found.after))
+      .difference(new Set(found.autoscaled));
+    if (found.places.length < 2 || short.size === 0) return [];
+    const today = new Map(outagesAt(before.indexed, level).map((outage) => [outage.place, outage]));
+    return this.#testedAfter(level).flatMap(({ outage, stuck }) => {
+      const earlier = short.has(outage.place) && today.get(outage.place);
+      if (!earlier) return [];
+      const { pending } = before.cluster().afterLoss(earlier, beyondHelp(earlier, before.cluster()));
+      return after.cluster().afterLoss(outage, stuck, after.within).pending.length > pending.length
+        ? outage.place
+        : [];
+    });
+  }
+
   /** The owners that one outage leaves without a replica after the plan, however much room there is. Sorted. */
   down(level: PlaceLevel): string[] {
     const { indexed, cluster } = this.#sides.after;

@@ -114,6 +114,12 @@ export const FINDINGS = {
     rank: 'effect',
     traits: ['risk-only', 'of-outage'],
   },
+  'shorter-outage': {
+    meaning: 'An outage lacks room today, and leaves more pods Pending after the plan.',
+    concerns: 'plan',
+    rank: 'effect',
+    traits: ['risk-only', 'of-outage'],
+  },
   'service-cut-off': {
     meaning: 'A drain leaves a Service [no way in](kubernetes.md#nodes-that-a-service-needs).',
     concerns: 'plan',
@@ -274,6 +280,7 @@ export const FINDINGS = {
     meaning: 'All replicas of a workload end in one zone or location.',
     concerns: 'plan',
     rank: 'effect',
+    traits: ['of-outage'],
   },
   'one-node': {
     meaning: 'All new replicas of a workload end on one node.',

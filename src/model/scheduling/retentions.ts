@@ -1,4 +1,6 @@
+import { cloudOfInstance } from '../places/cloud-names.ts';
 import type { NodeNeed } from '../snapshot/facts.ts';
+import { labelOf } from '../snapshot/instances.ts';
 import { withFacts } from '../snapshot/with-facts.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 import { replacedEntryNodes } from './entry-nodes.ts';
@@ -61,10 +63,12 @@ export function shiftedNodes({ nodes }: Pick<Snapshot, 'nodes'>): Set<string> {
 }
 
 const STOPPED: Retention = { cause: 'stopped', why: 'its machine is stopped' };
+/** Azure's taint is the same for a machine that is still billed. */
+const STOPPED_AT_AZURE: Retention = { ...STOPPED, why: `${STOPPED.why}, and is free only once deallocated` };
 
 /** An owner keeps stopped machines for a fast start, so they stay unless a drain names them. */
-function stoppedNodes({ nodes }: Pick<Snapshot, 'nodes'>): Set<string> {
-  return new Set(nodes.flatMap(({ name, stopped }) => (stopped ? name : [])));
+function stoppedNodes({ nodes }: Pick<Snapshot, 'nodes'>): Node[] {
+  return nodes.filter(({ stopped }) => stopped);
 }
 
 /** The nodes that may not be removed, by name. Bills, reports and runs all ask this function. */
@@ -82,7 +86,12 @@ export function retentions(
   for (const name of shiftedNodes(snapshot)) if (found.has(name)) found.set(name, SHIFTED);
   for (const name of exclude?.nodes ?? [])
     found.set(name, { cause: 'exclude', why: 'it is excluded from planning' });
-  for (const name of stoppedNodes(snapshot).difference(new Set(drain?.nodes))) found.set(name, STOPPED);
+  const drained = new Set(drain?.nodes);
+  for (const node of stoppedNodes(snapshot).filter(({ name }) => !drained.has(name)))
+    found.set(
+      node.name,
+      cloudOfInstance(labelOf(node, 'instanceType')) === 'azure' ? STOPPED_AT_AZURE : STOPPED,
+    );
   const replaced = replacedEntryNodes(snapshot, keep?.nodes);
   for (const { name, removable, removableReason: cause = 'marked' } of snapshot.nodes)
     if (removable === false && !replaced.has(name)) found.set(name, { cause, why: RETAINED[cause] });

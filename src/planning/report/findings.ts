@@ -60,7 +60,7 @@ export function findingsOf(report: Report): { title: string; messages: string[] 
     Notes: notesOf(report, 200),
     'What the manifests change': messages(warnings.filter(isManifestChange)),
     'Rules already broken': messages(plan.inherited),
-    'Pending pods': pendingLines(plan),
+    [plan.room?.unplaced.length ? 'Pending pods' : 'Pods that get room']: pendingLines(plan),
     'Pending pods that would fit': ((!plan.room && plan.wouldFit) || []).map(
       ({ workload, node }) => `${workload} on ${node}`,
     ),

@@ -80,6 +80,22 @@ export const drafts: Cases = {
     await page.getByRole('alert').waitFor({ state: 'detached' });
   },
 
+  async 'draft: a file is kept during a search, replaces its namesake, and may be a network'(page) {
+    await button(page, 'Small shop').click();
+    await region(page, 'Summary').waitFor();
+    const held = Promise.withResolvers<void>();
+    await page.route('**/v1/jobs', (route) => held.promise.then(() => route.continue()), { times: 1 });
+    await drop(page, 'mine.json', JSON.stringify({ nodePrices: { 'fra-1': 0.3 } }));
+    await page.getByText('Waiting for the solver').waitFor();
+    await drop(page, 'mine.json', JSON.stringify({ nodePrices: { 'fra-1': 0.4 } }));
+    await see(page.locator('main'), 'Kept for the next plan: mine.json');
+    held.resolve();
+    await button(page, 'Plan 3').waitFor();
+    await see(page.locator('main'), 'mine.json has replaced the earlier file');
+    await drop(page, 'net.json', JSON.stringify({ calls: [] }));
+    await button(page, 'Plan 4').waitFor();
+  },
+
   async 'draft: values and files outlast the form, other plans and pages, and reach an offer'(page) {
     await button(page, 'Two clouds').click();
     await button(page, 'Change options').click();

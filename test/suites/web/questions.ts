@@ -1,7 +1,7 @@
 /** A deployment answers questions, and its pages show the outlook of the API. */
 import assert from 'node:assert/strict';
 import { SHOP, ZONES } from '../../unit/worker/deployments/shop.ts';
-import { audit, button, type Cases, planAgain, region, see, upload } from './harness.ts';
+import { audit, button, type Cases, downloaded, planAgain, region, see, upload } from './harness.ts';
 import { open, planShop, proposeShop, uploadShop } from './shop.ts';
 import { alert, call } from './team.ts';
 
@@ -45,6 +45,8 @@ export const questions: Cases = {
     await planAgain(page, 3);
     await button(page, 'Request this plan').click();
     await see(region(page, 'Decision'), 'has loosened: the reserve, the spread.');
+    await button(page, 'Approve').click();
+    await see(region(page, 'Decision'), /Waiting for the agent.*has loosened/s);
   },
 
   async "a review shows today's risks and outages, and a new kind of risk refuses the approval"(page) {
@@ -74,6 +76,39 @@ export const questions: Cases = {
     await open(page, path);
     await see(region(page, 'Decision'), "At today's prices, this plan saves 365.00 USD");
     await see(region(page, 'Summary'), /^When it was planned: Save 584/);
+  },
+
+  async 'open pages follow a change of the options, and a download says that it is old'(page) {
+    const offering = (pricePerHour: number) => ({
+      openable: [{ name: 'small', count: 1, pricePerHour, allocatable: { cpu: 4 } }],
+    });
+    const nodes = [{ name: 'big', pricePerHour: 1, allocatable: { cpu: 16 } }];
+    const snapshot = { nodes, workloads: [{ name: 'web', requests: { cpu: 1 }, replicas: { big: 1 } }] };
+    await call('PUT', 'deployments/followed/snapshot', { snapshot, options: offering(0.2) });
+    await open(page, await planShop('followed'));
+    await see(region(page, 'Decision'), 'An approval allows');
+    await call('PUT', 'deployments/followed/options', offering(0.9));
+    await see(region(page, 'Decision'), "At today's prices, this plan saves 73.00 USD");
+    await call('PUT', 'deployments/followed/options', offering(1.5));
+    await see(region(page, 'Decision'), 'cannot be approved');
+    await see(region(page, 'Summary'), /^When it was planned: Save 584/);
+    assert.match(await downloaded(page, 'Markdown'), /When it was planned: Save 584/);
+  },
+
+  async 'a question removes a stored option, and follows a change of the others'(page) {
+    await call('PUT', 'deployments/lifted/snapshot', {
+      snapshot: SHOP,
+      options: { maxSlots: 0, workLimit: 20_000 },
+    });
+    await open(page, 'deployments/lifted/ask');
+    await page.getByRole('button', { name: /^Remove .*: 0$/ }).click();
+    await planAgain(page, 2);
+    await see(region(page, 'Summary'), /^Save/);
+    await call('PUT', 'deployments/lifted/options', { maxSlots: 0, maxMoves: 0, workLimit: 20_000 });
+    await see(region(page, 'Summary'), /^When it was planned: Save/);
+    await button(page, 'Ask again').click();
+    await button(page, 'Plan 3').waitFor();
+    await see(region(page, 'Summary'), /^(?!Save|When)/);
   },
 
   async "a deployment's page lists a plan as its review judges it"(page) {

@@ -101,6 +101,11 @@ test('pods that are still bound to a stopped machine keep their room', async () 
   expect([nodesToRemove, risks.some(({ code }) => code === 'node-not-ready')]).toEqual([[], true]);
 });
 
+test('a stopped machine at Azure is said to be free only once deallocated', async () => {
+  const { nodes } = await report(list(azure('a'), apps('a'), silent(azure('off', SHUT_DOWN))), QUICK);
+  expect(nodes.find(({ name }) => name === 'off')?.reason).toMatch(/free only once deallocated/);
+});
+
 test('a drain removes the empty stopped machine that it names, and no other', async () => {
   const snapshot = snapshotOf(list(aws('a'), apps('a'), silent(aws('off other', SHUT_DOWN))));
   const options = { ...QUICK, drain: { nodes: ['off'] } };

@@ -11,11 +11,11 @@ import { type Sources, toCluster } from '../../../src/planning/request.ts';
 import { PlanningSettings } from '../../../src/planning/settings/definition.ts';
 import { settingsReader } from '../../../src/planning/settings/read.ts';
 import type { PriceBook } from '../../../src/prices/format.ts';
-import { isPriceFile } from './file-kinds.ts';
+import { isCatalog, isPriceFile } from './file-kinds.ts';
 import { mount } from './files.ts';
 import { mergedPrices } from './merged-prices.ts';
 import { isNetworkFile, withNetworkFiles } from './network.ts';
-import { isCatalog, isTableInFolder, type PriceLists, priceListsIn } from './price-lists.ts';
+import { isTableInFolder, type PriceLists, priceListsIn } from './price-lists.ts';
 import type { Settings } from './settings.ts';
 
 export interface Input {
@@ -109,7 +109,7 @@ async function readPriced(
     return { snapshot: cluster.snapshot, options: implied, isDump: true, sideFiles };
   };
   if (priceFiles.length < 2) return clusterAt(priceFiles[0]?.book);
-  return clusterAt(mergedPrices(priceFiles, clusterAt(), (text) => notices.push(text)));
+  return clusterAt(mergedPrices(priceFiles, { ...clusterAt(), catalog }, (text) => notices.push(text)));
 }
 
 const readSettings = settingsReader(PlanningSettings.shape);

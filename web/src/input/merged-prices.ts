@@ -9,6 +9,7 @@ import type { ClusterNode } from '../../../src/kubernetes/objects/node.ts';
 import type { PriceRow } from '../../../src/kubernetes/settings.ts';
 import type { OpenablePool } from '../../../src/model/snapshot/node-groups.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../../../src/model/snapshot.ts';
+import { noPriceMatches } from '../../../src/planning/price-mistakes.ts';
 import type { PriceBook } from '../../../src/prices/format.ts';
 import { settle } from '../../../src/prices/readings.ts';
 import { matchingRows, normalizeOs, PLACE_FIELDS, pricedRows } from '../../../src/prices/rows.ts';
@@ -23,7 +24,11 @@ export interface PriceFile {
 /** @param cluster has the nodes and pools, without which a price by name and one by type cannot be compared @throws ReadError */
 export function mergedPrices(
   files: readonly PriceFile[],
-  { snapshot, pools }: { snapshot: Snapshot; pools?: readonly OpenablePool[] | undefined },
+  {
+    snapshot,
+    pools,
+    catalog,
+  }: { snapshot: Snapshot; pools?: readonly OpenablePool[] | undefined; catalog?: PriceBook | undefined },
   warn: (text: string) => void,
 ): PriceBook {
   const { nodes } = hardwareOfSnapshot(snapshot);
@@ -33,6 +38,9 @@ export function mergedPrices(
     instanceType: nodes[i].instanceType,
     size: allocatable,
   }));
+  // The prices that the cluster has already would hide a file that matches nothing.
+  const offered = (snapshot.alternatives?.offers ?? []).map(({ pool }) => likelyMachine(pool));
+  const unpriced = [...machines, ...offered].map((machine) => ({ ...machine, statedPrice: undefined }));
   const currencyOf = (book: PriceBook): string => book.currency ?? snapshot.currency ?? DEFAULT_CURRENCY;
   const currency = currencyOf(files[0].book);
   const books = files.map(({ name, book: given }) => {
@@ -42,6 +50,8 @@ export function mergedPrices(
       );
     const { book, notice, doubt } = settle(given, sized, currency);
     if (doubt) throw new ReadError(`${name}: ${doubt}`);
+    const [unmatched] = noPriceMatches(unpriced, { ...book, catalog });
+    if (unmatched) throw new ReadError(`${name}: ${unmatched.message}`);
     if (notice) warn(`${name}: ${notice}`);
     return book;
   });

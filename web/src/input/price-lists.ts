@@ -1,7 +1,7 @@
 /** Finds the price files and catalogs among the chosen files. */
 import { readPriceFile } from '../../../client/prices/file.ts';
 import { someOf } from '../../../src/model/values/prose.ts';
-import { CLUSTER_CONTENT, isPriceFile } from './file-kinds.ts';
+import { CLUSTER_CONTENT, isCatalog, isPriceFile } from './file-kinds.ts';
 import { headOf, mount } from './files.ts';
 import { isNetworkFile } from './network.ts';
 
@@ -15,10 +15,6 @@ export interface PriceLists {
 
 function depthOf({ name }: File): number {
   return name.split('/').length - 1;
-}
-
-export function isCatalog({ name }: File): boolean {
-  return /catalog[^/]*$/i.test(name);
 }
 
 export function isTableInFolder(file: File): boolean {

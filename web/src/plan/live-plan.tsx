@@ -29,6 +29,16 @@ interface Props extends Pick<PanelExtras, 'actions'> {
 
 const FIRST_WORK_LIMIT = 5_000_000;
 
+function asPlanned(report: Report): Report {
+  const caveat =
+    'The cluster, its prices or its options have changed since the planning. All savings, risks and outages here date from then.';
+  return {
+    ...report,
+    headline: `When it was planned: ${report.headline}`,
+    caveats: [caveat, ...report.caveats],
+  };
+}
+
 function OnMount({ run }: { run: () => void }): null {
   useEffect(run, []);
   return null;
@@ -64,7 +74,8 @@ export function LivePlan({ report: first, title, job, request, actions, summary 
   const reasons = explanation.data?.reasons;
   const report = useMemo(() => ({ ...forPage(given), reasons }), [given, reasons]);
   // A downloaded report has no controls, so it names the flags.
-  const worded = summary?.hidesNext ? forApproval(given) : given;
+  const addressed = summary?.hidesNext ? forApproval(given) : given;
+  const worded = summary?.isOutdated ? asPlanned(addressed) : addressed;
   const exported = explanation.data?.isSamePlan ? { ...worded, reasons } : worded;
   const explain: PanelExtras['explain'] = ({ name }) => {
     if (workLimit === 0) return <OnMount run={() => setWorkLimit(FIRST_WORK_LIMIT)} />;

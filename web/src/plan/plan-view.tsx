@@ -147,6 +147,7 @@ export function PlanView({
           </div>
           <input
             type="search"
+            class="filter"
             aria-label="Filter"
             placeholder="Filter by node, pool, workload or pod"
             value={filter}

@@ -4,6 +4,7 @@ import type { Reserve, ReserveParts } from '../../../src/model/snapshot/reserve.
 import { isRecord } from '../../../src/model/values/records.ts';
 import { isSame } from '../../../src/planning/settings/combine.ts';
 import type { Input } from '../input/convert.ts';
+import { isCatalog, type SideKind } from '../input/file-kinds.ts';
 import { normalReserve, withAsked, withoutGoal } from './changes.ts';
 import { type Settings, validSettings } from './settings.ts';
 
@@ -17,6 +18,8 @@ export interface Draft {
   readonly weighted?: Settings['objective'];
   /** Set while the reserve has `rollouts` only because the goal makes room for them. */
   readonly beforeRoom?: { reserve?: Reserve };
+  /** The names of the files in use that have taken the place of an earlier one. */
+  readonly replaced?: readonly string[];
 }
 
 /** Whether the JSON must be corrected first. A field or a button would overwrite it. */
@@ -85,17 +88,27 @@ export function withJson(draft: Draft, text: string): Draft {
 /** A file takes the place of one with its name. @param sideFiles the names of the price and network files among `files` */
 export function withFiles(
   draft: Draft,
-  kind: 'prices' | 'network',
+  kind: SideKind,
   chosen: readonly File[],
   sideFiles: readonly string[],
 ): Draft {
   const { input } = draft;
   const isOther = ({ name }: File): boolean => !chosen.some((file) => file.name === name);
-  const files = input.files.filter((file) => isOther(file) || !sideFiles.includes(file.name));
-  return {
-    ...draft,
-    input: { ...input, files, [kind]: [...(input[kind] ?? []).filter(isOther), ...chosen] },
-  };
+  // A plan has one catalog.
+  const isKept = (file: File): boolean =>
+    !sideFiles.includes(file.name) || (isOther(file) && !(kind === 'catalog' && isCatalog(file)));
+  const files = input.files.filter(isKept);
+  const earlier = kind === 'catalog' ? [] : (input[kind] ?? []);
+  const gone = [...input.files.filter((file) => !isKept(file)), ...earlier].filter((file) => !isOther(file));
+  const replaced = [...new Set([...(draft.replaced ?? []), ...gone.map(({ name }) => name)])];
+  if (kind !== 'catalog')
+    return {
+      ...draft,
+      replaced,
+      input: { ...input, files, [kind]: [...earlier.filter(isOther), ...chosen] },
+    };
+  const offering = hasFault(draft) ? draft : withSettings(draft, { ...draft.settings, catalog: true });
+  return { ...offering, replaced, input: { ...input, files: [...files, ...chosen] } };
 }
 
 export function withoutFile(draft: Draft, file: File): Draft {
@@ -103,6 +116,7 @@ export function withoutFile(draft: Draft, file: File): Draft {
   const { files, prices, network } = draft.input;
   return {
     ...draft,
+    replaced: draft.replaced?.filter((name) => name !== file.name),
     input: { ...draft.input, files: others(files), prices: others(prices), network: others(network) },
   };
 }

@@ -13,6 +13,7 @@ import { GoalFields } from './goal-fields.tsx';
 import { JsonEditor } from './json-editor.tsx';
 import { EFFORTS, MOVE_PRICE } from './labels.ts';
 import { OtherSettings } from './other-settings.tsx';
+import { lastingIn } from './question.ts';
 import { type Settings, unusedIn } from './settings.ts';
 import type { Run } from './use-planner.ts';
 import { WhatIfFields } from './what-if-fields.tsx';
@@ -75,13 +76,16 @@ export function OptionsForm({
     const budgets = { ...others, ...(nodesPerSlot !== undefined && { nodesPerSlot }) };
     change({ budgets: Object.keys(budgets).length > 0 ? budgets : undefined });
   };
-  // A question that omits a limit keeps the deployment's.
-  const stored = draft.input.deployment ? run.cluster.options : {};
   const { restarts, unpin = [] } = settings;
   const unused = unusedIn(settings);
   const waiting = [
-    ...unused.map(labelOf),
-    ...(draft.weighted && 'alpha' in draft.weighted ? [MOVE_PRICE] : []),
+    // The goal's field shows the objective, so only its price of a move can wait.
+    ...unused.filter((name) => name !== 'objective').map(labelOf),
+    ...([draft.weighted, unused.includes('objective') && settings.objective].some(
+      (one) => one && 'alpha' in one,
+    )
+      ? [MOVE_PRICE]
+      : []),
   ];
   const pins = UNPIN_VALUES.filter(
     (pin) =>
@@ -103,14 +107,12 @@ export function OptionsForm({
           <GoalFields draft={draft} onChange={onChange} />
           <Limit
             label={LABELS.maxMoves}
-            value={settings.maxMoves ?? stored.maxMoves?.toString()}
+            value={settings.maxMoves}
             onChange={(maxMoves) => change({ maxMoves })}
           />
           <Limit
             label="Nodes per slot"
-            value={
-              settings.budgets?.nodesPerSlot ?? (stored.budgets ?? resolved.budgets)?.nodesPerSlot?.toString()
-            }
+            value={settings.budgets?.nodesPerSlot ?? resolved.budgets?.nodesPerSlot?.toString()}
             onChange={limitNodes}
           />
           <label class="field">
@@ -178,7 +180,12 @@ export function OptionsForm({
             ))}
           </div>
         )}
-        <OtherSettings snapshot={run.cluster.snapshot} settings={settings} onChange={change} />
+        <OtherSettings
+          snapshot={run.cluster.snapshot}
+          settings={settings}
+          lasting={draft.input.deployment ? lastingIn(run.cluster) : []}
+          onChange={change}
+        />
         {waiting.length > 0 && (
           <p class="muted">Kept for later, because this goal cannot use them: {waiting.join(', ')}.</p>
         )}

@@ -16,10 +16,13 @@ const WITH_FIELD: readonly string[] = [
 export function OtherSettings({
   snapshot,
   settings,
+  lasting,
   onChange,
 }: {
   snapshot: Snapshot;
   settings: Settings;
+  /** The names of those that cannot be removed. */
+  lasting: readonly string[];
   onChange: (changes: Settings) => void;
 }): JSX.Element | null {
   const { reserve, drain, objective } = settings;
@@ -51,6 +54,8 @@ export function OtherSettings({
       <span class="muted">Other settings</span>
       {others.map(([name, value]) => {
         const text = name === 'objective' ? `${MOVE_PRICE}: ${value}` : settingText(name, value);
+        if (lasting.includes(name) && withField[name] === undefined)
+          return <span key={name}>{text} (stored)</span>;
         return (
           <button
             key={name}

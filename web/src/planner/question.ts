@@ -1,13 +1,15 @@
 /** The planner's questions to a deployment. Its form shows the stored options, and a question holds what differs from them. */
 
-import { outageLevels } from '../../../src/model/snapshot/reserve.ts';
+import { outageLevels, reserveByDefault } from '../../../src/model/snapshot/reserve.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { upgradeSnapshot } from '../../../src/model/upgrade/snapshot.ts';
-import { isSame } from '../../../src/planning/settings/combine.ts';
+import { IN_PARTS, isSame } from '../../../src/planning/settings/combine.ts';
 import { api } from '../api/session.ts';
 import type { Cluster, Input } from '../input/convert.ts';
 import { readQuestionFiles } from '../input/read.ts';
 import { inFullForm, type Settings, unusedIn } from './settings.ts';
+
+type Deployed = Pick<Cluster, 'snapshot' | 'options'>;
 
 export async function readDeployment(name: string): Promise<Cluster> {
   const path = { name };
@@ -23,31 +25,66 @@ export async function readDeployment(name: string): Promise<Cluster> {
   };
 }
 
+/** The largest limit that the server accepts. */
+const NO_LIMIT = 1_000_000;
+
 /** An omitted option keeps its stored value, so these stand for the options that a control has removed. */
-function removed({ reserve }: Settings): Settings {
+function neutralOf({ snapshot: { defaults }, options: { reserve } }: Deployed): Settings {
   const levels = outageLevels(reserve).map((level) => [`${level}Loss`, false]);
+  const usualReserve = defaults?.reserve ? reserveByDefault(defaults.reserve) : 'none';
   return {
     drain: { nodes: [] },
     keep: { nodes: [] },
     include: {},
     exclude: { nodes: [], workloads: [], namespaces: [] },
+    budgets: {
+      nodesPerSlot: defaults?.nodesPerSlot ?? '100%',
+      replicasPerSlot: '100%',
+      workloadPerSlot: '100%',
+    },
+    minimumSaving: { plan: '0', perMove: '0' },
+    maxMoves: NO_LIMIT,
+    maxSlots: NO_LIMIT,
+    openable: [],
+    strategy: 'auto',
     repair: false,
     rebalance: false,
     makeRoom: false,
     restarts: 'none',
-    reserve: levels.length > 0 ? Object.fromEntries(levels) : undefined,
+    reserve: levels.length > 0 ? Object.fromEntries(levels) : usualReserve,
   };
 }
 
+/** The stored options that a question can change, but not remove. */
+export function lastingIn(cluster: Deployed): string[] {
+  const neutral = neutralOf(cluster);
+  return Object.keys(cluster.options).filter((name) => !Object.hasOwn(neutral, name));
+}
+
+/** The settings with those stored options that they omit in vain. Another goal replaces a stored one. */
+export function withLasting(settings: Settings, cluster: Deployed): Settings {
+  const omitted = (lastingIn(cluster) as (keyof Settings)[]).filter(
+    (name) => settings[name] === undefined && name !== 'evacuate' && name !== 'target',
+  );
+  return { ...settings, ...Object.fromEntries(omitted.map((name) => [name, cluster.options[name]])) };
+}
+
 /** The settings that differ from the deployment's options, and that their goal can use. */
-export function changesIn(settings: Settings, stored: Settings): Settings {
-  const [unused, neutral] = [unusedIn(settings), removed(stored)];
+export function changesIn(settings: Settings, cluster: Deployed): Settings {
+  const [stored, unused, neutral] = [cluster.options, unusedIn(settings), neutralOf(cluster)];
   const names = Object.keys({ ...stored, ...settings }) as (keyof Settings)[];
+  const changed = names.filter((name) => !unused.includes(name) && !isSame(settings[name], stored[name]));
+  // The server merges some options by field, so a removed field needs its neutral value too.
+  const inFull = (name: keyof Settings): unknown => {
+    const part = IN_PARTS.find((each) => each === name);
+    if (!part) return settings[name] ?? neutral[name];
+    const lifted = Object.entries(neutral[part] ?? {}).filter(([field]) =>
+      Object.hasOwn(stored[part] ?? {}, field),
+    );
+    return { ...Object.fromEntries(lifted), ...settings[part] };
+  };
   return Object.fromEntries(
-    names
-      .filter((name) => !unused.includes(name) && !isSame(settings[name], stored[name]))
-      .map((name) => [name, settings[name] ?? neutral[name]])
-      .filter(([, value]) => value !== undefined),
+    changed.map((name) => [name, inFull(name)]).filter(([, value]) => value !== undefined),
   );
 }
 
@@ -71,7 +108,7 @@ export async function askDeployment(
   const { data, response } = await api().createDeploymentReport({
     path: { name },
     headers: { Prefer: 'respond-async' },
-    body: { ...changesIn(settings, options), ...files },
+    body: { ...changesIn(settings, { snapshot, options }), ...files },
   });
   return 'job' in data
     ? data.job

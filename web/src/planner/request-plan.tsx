@@ -35,7 +35,7 @@ export function usePlanRequest(name: string): {
 /** Turns the answer to a question into a plan of the deployment. */
 export function RequestPlan({ name, run }: { name: string; run: Run }): JSX.Element {
   const { request, isBusy, error } = usePlanRequest(name);
-  const { rightSize: _, localRouting: __, ...changes } = changesIn(run.settings, run.cluster.options);
+  const { rightSize: _, localRouting: __, ...changes } = changesIn(run.settings, run.cluster);
   return (
     <>
       <p class="card row spread">

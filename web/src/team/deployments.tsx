@@ -30,16 +30,23 @@ function LatestPlans({ name, plans }: { name: string; plans: readonly Deployment
   );
 }
 
-function marked(amount: string, isEstimated = false, isBound = false): string {
-  return `${isBound ? 'up to ' : ''}${isEstimated ? '≈ ' : ''}${roughly(amount)}`;
+/** @param isPossible whether it is the possible saving, which has marks of its own */
+function marked(amount: string, figures: Deployment['overview'], isPossible: boolean): string {
+  const isEstimated = figures?.isEstimated || (isPossible && figures?.isSavingEstimated);
+  return `${isPossible && figures?.needsRepair ? 'up to ' : ''}${isEstimated ? '≈ ' : ''}${roughly(amount)}`;
 }
 
 function Total({ total }: { total: DeploymentTotal }): JSX.Element {
-  const { currency, deployments, planned, unpricedNodes, isEstimated } = total;
-  const monthly = (label: string, amount: string | undefined, note: string, isBound = false): JSX.Element => (
+  const { currency, deployments, planned, unpricedNodes } = total;
+  const monthly = (
+    label: string,
+    amount: string | undefined,
+    note: string,
+    isPossible = false,
+  ): JSX.Element => (
     <Stat
       label={label}
-      value={amount === undefined ? 'Unknown' : marked(amount, isEstimated, isBound)}
+      value={amount === undefined ? 'Unknown' : marked(amount, total, isPossible)}
       unit={amount === undefined ? '' : currency}
     >
       {note}
@@ -57,7 +64,7 @@ function Total({ total }: { total: DeploymentTotal }): JSX.Element {
           'Planned saving',
           total.possibleMonthlySaving,
           `With a plan: ${planned} of ${deployments}`,
-          total.needsRepair,
+          true,
         )}
         {monthly('Realized saving', total.realizedMonthlySaving, '')}
         <Stat label="Waiting approvals" value={number(total.waitingApprovals)} />
@@ -74,17 +81,12 @@ const AMOUNTS = {
 
 /** One cell function for each column of money. */
 function byAmount<Cell>(
-  cell: (amount: string | undefined, overview: Deployment['overview'], isBound: boolean) => Cell,
+  cell: (amount: string | undefined, overview: Deployment['overview'], isPossible: boolean) => Cell,
 ): Record<string, (row: Deployment) => Cell> {
   return Object.fromEntries(
     Object.entries(AMOUNTS).map(([title, field]) => [
       title,
-      ({ overview }: Deployment) =>
-        cell(
-          overview?.[field],
-          overview,
-          field === 'possibleMonthlySaving' && overview?.needsRepair === true,
-        ),
+      ({ overview }: Deployment) => cell(overview?.[field], overview, field === 'possibleMonthlySaving'),
     ]),
   );
 }
@@ -148,10 +150,8 @@ export function Deployments(): JSX.Element {
             columns={{
               Name: ({ name }) => <a href={`#/deployments/${name}`}>{name}</a>,
               'Latest plan': ({ name }) => <LatestPlans name={name} plans={latest.current.get(name) ?? []} />,
-              ...byAmount((amount, overview, isBound) =>
-                amount === undefined
-                  ? '–'
-                  : `${marked(amount, overview?.isEstimated, isBound)} ${overview?.currency}`,
+              ...byAmount((amount, overview, isPossible) =>
+                amount === undefined ? '–' : `${marked(amount, overview, isPossible)} ${overview?.currency}`,
               ),
               Nodes: ({ snapshot }) => number(snapshot.nodes),
               Pods: ({ snapshot }) => number(snapshot.replicas),
@@ -162,7 +162,8 @@ export function Deployments(): JSX.Element {
             }}
           />
           <p class="muted">
-            {totals.some(({ isEstimated }) => isEstimated) && '≈ marks estimated prices. '}
+            {totals.some((total) => total.isEstimated || total.isSavingEstimated) &&
+              '≈ marks estimated prices. '}
             The planned saving is that of the latest plan, whose page shows what else could be saved.
           </p>
         </div>

@@ -40,8 +40,8 @@ export function Review({ name, id }: { name: string; id: string }): JSX.Element 
     return reportOn({ request, plan: upgradePlan(plan) });
   }, [!!plan]);
   const isApplied = record?.state === 'applied';
-  const realized = useQuery(
-    async () => (isApplied ? (await quickApi().getSavings({ path: { name } })).data.realized : undefined),
+  const savings = useQuery(
+    async () => (isApplied ? (await quickApi().getSavings({ path: { name } })).data : undefined),
     [isApplied],
     SAVINGS_POLL_MS,
   );
@@ -50,7 +50,7 @@ export function Review({ name, id }: { name: string; id: string }): JSX.Element 
       <h1>
         <a href={`#/deployments/${name}`}>{name}</a> / Plan{record && ` of ${dateTime(record.createdAt)}`}
       </h1>
-      <Status of={[current, report, realized]} />
+      <Status of={[current, report, savings]} />
       {record && !report.data && (
         <p class="card" role="status">
           <StateBadge plan={record} /> {record.reason}
@@ -58,7 +58,7 @@ export function Review({ name, id }: { name: string; id: string }): JSX.Element 
       )}
       {record && report.data && (
         <Solved name={name} record={record} report={report.data} onChange={current.retry}>
-          {realized.data && <Realized realized={realized.data} isEstimated={report.data.isEstimated} />}
+          {savings.data && <Realized savings={savings.data} isEstimated={report.data.isEstimated} />}
         </Solved>
       )}
     </>
@@ -81,7 +81,13 @@ function Solved({ name, record, report, onChange, children }: SolvedProps): JSX.
   const { risks, outages } = review.data ?? {};
   return (
     <>
-      <Decision name={name} plan={record} review={review} onChange={onChange} />
+      <Decision
+        name={name}
+        plan={record}
+        review={review}
+        isEstimated={report.isEstimated}
+        onChange={onChange}
+      />
       {children}
       <LivePlan
         report={report}

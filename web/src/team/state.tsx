@@ -23,12 +23,12 @@ export function isEmpty({ state, best, isObsolete }: Solved): boolean {
   return state === 'proposed' && best?.objective.moves === 0 && Number(withBill(best).bill.whole.saved) === 0;
 }
 
-/** Whether the review is of another cluster, or of other prices for new nodes, than the plan was made for. */
+/** Whether the review is of another cluster, other options or other prices for new nodes than the plan was made for. */
 export function hasChanged(
   { best }: Pick<Solved, 'best'>,
-  { snapshot, latest, saving }: PlanReview,
+  { snapshot, latest, saving, hasOtherOptions }: PlanReview,
 ): boolean {
-  if (snapshot !== latest) return true;
+  if (snapshot !== latest || hasOtherOptions) return true;
   return !!best && !!saving?.perHour && Number(saving.perHour) !== Number(withBill(best).bill.whole.saved);
 }
 

@@ -3,7 +3,7 @@ import type { DeploymentPlan, PlanReview } from '../../../sdk/typescript/src/ind
 import { api, quickApi } from '../api/session.ts';
 import { type Query, useQuery } from '../api/use-query.ts';
 
-/** A review is expensive, so the page asks at this interval only whether a snapshot has arrived. */
+/** A review is expensive, so the page asks at this interval only whether the deployment has changed. */
 const UPLOAD_POLL_MS = 2_000;
 /** A review also changes without an upload. The agent says within seconds why an approved plan waits. */
 const MAX_AGE_MS = { approved: 10_000, other: 30_000 };
@@ -11,8 +11,8 @@ const MAX_AGE_MS = { approved: 10_000, other: 30_000 };
 interface Loaded {
   review: PlanReview;
   state: DeploymentPlan['state'];
-  /** The deployment's upload that preceded the review. */
-  upload: string;
+  /** The deployment's upload and revision that preceded the review. */
+  basis: string;
   at: number;
 }
 
@@ -21,14 +21,14 @@ export function useReview(name: string, { id, state }: DeploymentPlan): Query<Pl
   const last = useRef<Loaded | undefined>(undefined);
   const query = useQuery(
     async () => {
-      const { snapshot } = (await quickApi().getDeployment({ path: { name } })).data;
+      const { snapshot, revision } = (await quickApi().getDeployment({ path: { name } })).data;
       // After a run, even an unchanged snapshot tells what has moved.
-      const upload = state === 'failed' || state === 'rejected' ? snapshot.confirmedAt : snapshot.id;
+      const basis = `${state === 'failed' || state === 'rejected' ? snapshot.confirmedAt : snapshot.id} ${revision}`;
       const known = last.current;
       const maxAge = state === 'approved' ? MAX_AGE_MS.approved : MAX_AGE_MS.other;
-      if (known?.state === state && known.upload === upload && Date.now() - known.at < maxAge) return known;
+      if (known?.state === state && known.basis === basis && Date.now() - known.at < maxAge) return known;
       const { data: review } = await api().reviewPlan({ path: { name, id } });
-      last.current = { review, state, upload, at: Date.now() };
+      last.current = { review, state, basis, at: Date.now() };
       return last.current;
     },
     [state],

@@ -142,6 +142,30 @@ test('a plan that ends in one cloud says so, and has one warning for all fatal l
   ]);
 });
 
+test('a workload that ends in one zone is one risk, whichever option allowed that', async () => {
+  const snapshot = cluster(1, 1, ZONES.slice(0, 2));
+  for (const options of [{ spreadLevel: 'node' as const }, { keepSpread: false }]) {
+    const nodes = [...snapshot.nodes, nodeIn(ZONES[0], 'a2')].map((node) =>
+      node.name === 'b1' ? { ...node, pricePerHour: '3' } : node,
+    );
+    const { risks } = await report({ ...snapshot, nodes }, options);
+    expect(risks.filter(({ code }) => code === 'one-location')).toMatchObject([
+      { message: expect.stringContaining('default/web') },
+    ]);
+  }
+});
+
+test('room that is short today, and shorter after the plan, is a risk', async () => {
+  const { risks, resilience, nodesToRemove } = await report(cluster(2, 3, ZONES.slice(0, 2)));
+  expect(nodesToRemove).toHaveLength(1);
+  expect(risks.find(({ code }) => code === 'shorter-outage')?.message).toMatch(
+    /more pods Pending than today/,
+  );
+  expect(outageTexts(resilience)[0]).toMatch(/more than today/);
+  const kept = await report(cluster(2, 3, ZONES.slice(0, 2)), { maxMoves: 0 });
+  expect(kept.risks.map(({ code }) => code)).not.toContain('shorter-outage');
+});
+
 test('room on autoscaled nodes gets a warning, even if no node is empty', async () => {
   const snapshot = { ...cluster(1, 2), alternatives: { offers: [], autoscaled: ['a1', 'b1', 'c1'] } };
   expect(warningOf(await plan(snapshot, zoneLoss), 'empty-spares')?.message).toMatch(/on autoscaled nodes/);

@@ -75,3 +75,8 @@ test('files in two currencies are refused', () => {
     'file-1: its prices are in EUR, and those of file-0 are in USD',
   );
 });
+
+test('a second file that matches no node is refused by its name', () => {
+  const typo = 'instanceType,pricePerHour\nm5.larg,0.5\n';
+  expect(() => merge(named({ a: 0.3 }), typo)).toThrow(/^file-1: No price matches any node/);
+});

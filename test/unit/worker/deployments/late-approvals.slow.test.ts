@@ -483,6 +483,19 @@ test.each([
   expect((await ask('GET', path)).state).toBe('lapsed');
 });
 
+test('a plan that cannot start under the options of today is not approved', async () => {
+  const path = await propose({});
+  daysAhead = 1;
+  await ask('PUT', '/options', { keep: { nodes: ['b'] } });
+  expect(await ask('GET', `${path}/review`)).toMatchObject({
+    approvable: false,
+    objection: expect.stringMatching(/options have changed.*b may not be removed/),
+  });
+  expect((await ask('POST', `${path}/approve`, {})).detail).toMatch(/b may not be removed/);
+  await ask('PUT', '/options', { maxMoves: 9 });
+  expect((await ask('POST', `${path}/approve`, {})).state).toBe('approved');
+});
+
 test('a limit that a repair can keep, or that the request overrode, refuses no claim', async () => {
   await ask('PUT', '/snapshot', cluster());
   await ask('PUT', '/options', { maxMoves: 1 });

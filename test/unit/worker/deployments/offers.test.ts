@@ -101,3 +101,22 @@ test('a person may approve a drain at the new price', async () => {
   expect((await review()).saving.perHour).toBe('-1');
   expect([await approve(), (await claim()).status]).toEqual([200, 201]);
 });
+
+test("the list marks a saving that rests on a new node's estimated price", async () => {
+  const offers = [{ kind: 'standard', pool: pool(0.2), isEstimated: true }];
+  const { overview } = await planned(
+    {},
+    { snapshot: { ...cluster(1), alternatives: { offers } }, catalog: true },
+  );
+  expect(await overview()).toMatchObject({ possibleMonthlySaving: '584', isSavingEstimated: true });
+  expect(await (await planned()).overview()).not.toHaveProperty('isSavingEstimated');
+});
+
+test('other options change the revision, and the review says so', async () => {
+  const { ask, offer, review } = await planned();
+  const { revision } = await ask('GET', '');
+  expect(await review()).not.toHaveProperty('hasOtherOptions');
+  await offer(1.5);
+  expect((await ask('GET', '')).revision).not.toBe(revision);
+  expect(await review()).toMatchObject({ hasOtherOptions: true, approvable: false });
+});
