@@ -7,7 +7,7 @@ import type { ShortReport } from '../../src/planning/report/short-report.ts';
 import { replacedText } from '../../src/planning/report/stated-flags.ts';
 import { conditionText, markedTitle } from '../../src/planning/report/steps.ts';
 import { roughly } from '../../src/planning/report/wording.ts';
-import { wrapped } from './layout.ts';
+import { shellCommand, wrapped } from './layout.ts';
 
 const GLUE = '\u00a0';
 
@@ -52,10 +52,16 @@ function rowOf(report: Steps, step: Step, width: number): string[] {
   const isDown = step.options.allowRecreate ?? report.plan.options.allowRecreate;
   const catches = catchesOf(step, report.steps[0].effects, isDown).join(', ');
   const indent = ' '.repeat(label.length);
+  const margin = indent.slice(2);
+  const replaced = replacedText(report, step.flags).trim();
   return [
     ...wrapped(`${markedTitle(step, report)}${catches && `: ${catches}`}`, width, label),
     ...(step.condition ? wrapped(conditionText(step), width, indent) : []),
-    ...wrapped(step.flags.join(' ') + replacedText(report, step.flags), width, indent),
+    // Flags that need several lines can still be pasted into a shell.
+    ...shellCommand(step.flags, width - margin.length)
+      .split('\n')
+      .map((line) => margin + line),
+    ...(replaced ? wrapped(replaced, width, indent) : []),
   ];
 }
 

@@ -97,3 +97,12 @@ test('no later step inherits restarts that did not count', async () => {
   expect(later.length).toBeGreaterThan(0);
   expect(later.flatMap(({ flags }) => flags)).not.toContain('--allow-recreate');
 });
+
+test('flags that exceed a line are continued as in a shell', async () => {
+  const { report, restarts } = await reportWithPlans(request('5'));
+  const flags = ['--restarts', 'evictable', '--allow-recreate', '--unpin', 'empty-dir'];
+  expect(new StepsTable(report, 52).add({ ...restarts, flags }).slice(-2)).toEqual([
+    '          --restarts evictable --allow-recreate \\',
+    '            --unpin empty-dir',
+  ]);
+});
