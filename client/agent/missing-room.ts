@@ -29,8 +29,8 @@ export function outageRoomOf({ snapshot, options }: PlanRequest): OutageRoom {
   if (!smallest) return { placesWithoutRoom };
   const [level, outages] = smallest;
   const places = outages.map(({ place }) => place);
-  const keys = outages.flatMap(({ stranded }) =>
-    [...stranded].map((workload) => indexed.workloads[workload].key),
+  const keys = outages.flatMap(({ allowance }) =>
+    [...allowance.keys()].map((workload) => indexed.workloads[workload].key),
   );
   const detail = `losing ${anyOf(level, places)} would leave pods of ${someOf([...new Set(keys)].sort())} Pending`;
   return { placesWithoutRoom, missing: { code: 'RoomMissing', detail } };

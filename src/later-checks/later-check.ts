@@ -170,7 +170,7 @@ function claimFor(plan: PlanClaim, snapshot: Snapshot, idle: readonly string[]):
   if (!options || !given) return { slots, ...(options && { options }) };
   const places = checkableRoom(plan, snapshot);
   const hasHints = snapshot.workloads.some(({ routing }) => routing === 'zone-hints');
-  const { unbilledHints, closedDrain, pricedHintsOnly, reserveWithoutPlaces } =
+  const { unbilledHints, closedDrain, pricedHintsOnly, reserveWithoutPlaces, exemptsStranded } =
     withRulesOfRelease(plan).facts ?? {};
   // Spare nodes are kept like any other, whatever they cost today. So they move from `reserve` and `room` to `keep`.
   const spare = [...(reserve?.nodes ?? []), ...(room?.nodes ?? [])].map(({ node }) => node);
@@ -187,6 +187,7 @@ function claimFor(plan: PlanClaim, snapshot: Snapshot, idle: readonly string[]):
       closedDrain,
       pricedHintsOnly: hasHints && pricedHintsOnly,
       reserveWithoutPlaces,
+      exemptsStranded,
     }),
     options: resolveOptions(snapshot, withExistingNames(snapshot, { ...given, keep })),
   };

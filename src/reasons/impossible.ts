@@ -102,7 +102,7 @@ export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]
   if (!reserve) return false;
   const remaining = [...problem.nodeNames.keys()].filter((node) => !emptied.includes(node));
   const mustReschedule =
-    reserve.exempt.size === 0 && !reserve.rescheduled.includes(0) && !reserve.losable.includes(0);
+    reserve.shortNodes.size === 0 && !reserve.rescheduled.includes(0) && !reserve.losable.includes(0);
   return problem.resourceNames.slice(0, problem.requested).some((_, k) => {
     const capacities = remaining.map((n) =>
       Math.max(reserve.capacity[n * resources + k], use[n * resources + k]),

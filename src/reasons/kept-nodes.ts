@@ -5,19 +5,12 @@ import { guessedNodes } from '../model/options/guessed-nodes.ts';
 import { billedNodes } from '../model/options/node-choice.ts';
 import { OUTAGE_GAVE_WAY } from '../model/plan/plan-causes.ts';
 import type { Plan } from '../model/plan.ts';
-import { nodesNeededToday } from '../model/request/short-outages.ts';
 import { entryStandIns } from '../model/scheduling/entry-nodes.ts';
-import type { PlaceLevel } from '../model/snapshot/reserve.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-
-export function shortRoomReason(level: PlaceLevel): string {
-  return `it adds to the room for a ${level}'s loss, which is already short`;
-}
 
 /** The reasons by node. A later one is more exact, and replaces an earlier one. */
 export function addedToKeep(snapshot: Snapshot, plan: Plan): Map<string, string> {
   const { options, warnings } = plan;
-  const needed = warnings.some(isFinding('short-outage')) ? nodesNeededToday(snapshot, options) : [];
   const all = (names: Iterable<string>, why: string): [string, string][] =>
     Array.from(names, (name) => [name, why]);
   return new Map([
@@ -31,7 +24,6 @@ export function addedToKeep(snapshot: Snapshot, plan: Plan): Map<string, string>
       entryStandIns(snapshot, options.drain?.nodes, options.keep?.nodes),
       'it takes outside traffic in place of a drained node',
     ),
-    ...Array.from(needed, ([name, level]): [string, string] => [name, shortRoomReason(level)]),
     ...all(guessedNodes(snapshot, options), 'its price is only a guess'),
   ]);
 }

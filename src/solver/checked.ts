@@ -7,6 +7,7 @@ import { withReasons } from '../model/advice/unreached.ts';
 import { canonicalForRequest } from '../model/canonical.ts';
 import { withEchoedBorders } from '../model/check/echoed-relaxations.ts';
 import { asEchoed, type CheckResult, prepareCheck } from '../model/check/index.ts';
+import { replacesShortRoom } from '../model/check/reserve.ts';
 import { reserveShortfalls } from '../model/check/started-reserve.ts';
 import type { ForRun } from '../model/options/for-run.ts';
 import { isRoomAfterForcedGoal } from '../model/options/goals.ts';
@@ -200,6 +201,9 @@ function withCheckerFindings(
       ...safeguardWarnings(snapshot, plan),
       ...directionWarnings(snapshot, plan, bill.whole.saved),
     ],
+    ...(replacesShortRoom(result.replayed().context) && {
+      facts: { ...plan.facts, replacesShortRoom: true },
+    }),
     ...(unpriced.length > 0 && { unpriced }),
     ...(estimated && { estimatedTraffic: estimated.charges }),
     ...(network && { network }),

@@ -1,12 +1,14 @@
 /** Part of rule reserve: what it demands once the waiting pods run, for a plan with `keepRoom`. */
 import type { RoomPlace } from '../plan/room.ts';
 import { withPlacedPods } from '../plan/with-places.ts';
+import { largestAllowance } from '../replicas/allowance.ts';
 import { waitingReplicas } from '../replicas/waiting.ts';
 import { byName, unreadyNodes } from '../snapshot/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { type IndexedSnapshot, indexSnapshot } from './indexed-snapshot.ts';
 import { type ReserveDemand, reserveDemand } from './reserve-demand.ts';
 import type { RoomOptions } from './room-demand.ts';
+import { AMPLE_ROOM, type ShortRoom } from './short-room.ts';
 import { placesToday, withoutSucceeded } from './taken-places.ts';
 import { NOWHERE } from './would-fit.ts';
 
@@ -26,8 +28,13 @@ export interface StartedDemand {
  * The scenarios that succeed before the plan, once the waiting pods that fit have started. This defines the rule, so the
  * solver takes it as input.
  * @param given the snapshot in force
+ * @param exemptsStranded the fact of a stored plan
  */
-export function startedDemand(given: Snapshot, asked: RoomOptions): StartedDemand | undefined {
+export function startedDemand(
+  given: Snapshot,
+  asked: RoomOptions,
+  exemptsStranded = false,
+): StartedDemand | undefined {
   const { reserve, keepRoom, makeRoom, keep, drain, repair } = asked;
   const waiting = reserve && keepRoom && !makeRoom ? waitingReplicas(given) : undefined;
   if (!waiting?.size) return undefined;
@@ -38,7 +45,10 @@ export function startedDemand(given: Snapshot, asked: RoomOptions): StartedDeman
   const snapshot = withoutSucceeded(given, places);
   const failed = unreadyNodes(given);
   const options = { reserve, drain, repair, keep: { nodes: [...(keep?.nodes ?? []), ...failed] } };
-  const indexed = indexSnapshot(withPlacedPods(snapshot, { room: { places } }).snapshot);
+  const indexed = {
+    ...indexSnapshot(withPlacedPods(snapshot, { room: { places } }).snapshot),
+    exemptsStranded,
+  };
   const placed = Map.groupBy(places, ({ workload }) => workload);
   const indicesOf = (keys: Iterable<string>) =>
     new Set(Array.from(keys, (key) => indexed.findWorkload(key) as number));
@@ -48,7 +58,7 @@ export function startedDemand(given: Snapshot, asked: RoomOptions): StartedDeman
 }
 
 /**
- * A plan may choose other places, so a waiting workload that one loss strands today is excused in every loss of that kind.
+ * A plan may choose other places, so what one loss strands of a waiting workload today is excused in every loss of that kind.
  * @param unfit those with a pod that fits nowhere today. They take room, but need none.
  */
 function excusing(
@@ -56,20 +66,28 @@ function excusing(
   waiting: ReadonlySet<number>,
   unfit: ReadonlySet<number>,
 ): ReserveDemand {
-  const excusedIn = (losses: Iterable<ReadonlySet<number>>): ReadonlySet<number> =>
-    [...losses].reduce((all, exempt) => all.union(exempt.intersection(waiting)), unfit);
-  const ofNodes = excusedIn(demand.exempt.values());
+  const widenedBy = (losses: readonly ShortRoom[]): ((own: ShortRoom) => ShortRoom) => {
+    const exempt = losses.reduce((all, each) => all.union(each.exempt.intersection(waiting)), unfit);
+    const most = largestAllowance(losses.map(({ allowance }) => allowance));
+    const ofWaiting = new Map(most.entries().filter(([workload]) => waiting.has(workload)));
+    return (own) => ({
+      exempt: own.exempt.union(exempt),
+      allowance: largestAllowance([own.allowance, ofWaiting]),
+      bound: own.bound,
+    });
+  };
+  const widened = widenedBy([...demand.shortNodes.values()]);
   const everywhere = demand.losable.map(
-    (_, node) => [node, demand.exempt.get(node)?.union(ofNodes) ?? ofNodes] as const,
+    (_, node) => [node, widened(demand.shortNodes.get(node) ?? AMPLE_ROOM)] as const,
   );
   return {
     ...demand,
     rollouts: demand.rollouts.filter((workload) => !unfit.has(workload)),
     growth: demand.growth.filter(({ workload }) => !unfit.has(workload)),
-    exempt: new Map(everywhere.filter(([, { size }]) => size > 0)),
-    outages: demand.outages.map((outage) => {
-      const peers = demand.outages.filter(({ level }) => level === outage.level);
-      return { ...outage, exempt: outage.exempt.union(excusedIn(peers.map(({ exempt }) => exempt))) };
-    }),
+    shortNodes: new Map(everywhere.filter(([, { exempt, allowance }]) => exempt.size + allowance.size > 0)),
+    outages: demand.outages.map((outage) => ({
+      ...outage,
+      ...widenedBy(demand.outages.filter(({ level }) => level === outage.level))(outage),
+    })),
   };
 }

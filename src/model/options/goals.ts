@@ -82,12 +82,21 @@ export function keepsAllNodes(options: Asked): boolean {
   return GOALS[goalOf(options)].keepsNodes !== undefined;
 }
 
-/** Whether `makeRoom` is combined with a drain, an evacuation or a repair. Such a plan only answers the question. */
+/**
+ * Whether `makeRoom` is combined with a drain, an evacuation, a repair or the rent of its reserve. Such a plan only
+ * answers the question.
+ */
 export function isRoomAfterForcedGoal(options: Asked): boolean {
-  return (
-    goalOf(options) === 'makeRoom' &&
-    (['drain', 'evacuate', 'repair'] as const).some((goal) => isStated(goal, options[goal]))
-  );
+  return goalOf(options) === 'makeRoom' && (forcesMoves(options) || rentsReserve(options));
+}
+
+export function forcesMoves(options: Asked): boolean {
+  return (['drain', 'evacuate', 'repair'] as const).some((goal) => isStated(goal, options[goal]));
+}
+
+/** Whether a plan that makes room also rents the nodes that its reserve lacks. */
+export function rentsReserve({ makeRoom, repair, reserve }: Asked): boolean {
+  return Boolean(makeRoom && reserve && (repair || Object(reserve).rent));
 }
 
 export function serves(goal: Goal, name: string): boolean {

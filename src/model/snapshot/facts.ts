@@ -178,6 +178,12 @@ export const PlanFacts = z
     closedDrain: Flag.describe(
       "Whether an earlier release measured today's room for an outage without the nodes to drain.",
     ),
+    exemptsStranded: Flag.describe(
+      'Whether an earlier release exempted a whole workload from a scenario of the reserve that stranded any of its pods.',
+    ),
+    replacesShortRoom: Flag.describe(
+      'Whether the plan replaces or removes nodes although their room is short today. Releases up to 0.19 cannot run it.',
+    ),
     looseHolds: Flag.describe('Whether an earlier release kept no room for a lost node within the holds.'),
   })
   .meta({

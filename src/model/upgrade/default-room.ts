@@ -7,6 +7,6 @@ import { isUpTo018 } from './plan.ts';
 /** The snapshot with the default reserve that the plan's release gave it, and so with that release's digest. */
 export function withReserveOf(plan: PlanClaim, snapshot: Snapshot): Snapshot {
   const { defaults } = snapshot;
-  if (!defaults?.reserve?.inherited || !isUpTo018(plan)) return snapshot;
+  if (!defaults?.reserve || !isUpTo018(plan)) return snapshot;
   return { ...snapshot, defaults: { ...defaults, reserve: withoutDefaultRoom(defaults.reserve) } };
 }

@@ -59,12 +59,18 @@ export function upgradeClaim(claim: PlanClaim): PlanClaim {
 
 /** Up to release 0.18, a plan could turn off topology hints whose traffic had an unknown charge, and pending pods could take its reserve. */
 export function withRulesOfRelease(claim: PlanClaim): PlanClaim {
-  if (!isUpTo018(claim)) return claim;
-  const hasPlaces = claim.options?.reserve && claim.room?.places.length;
-  const facts = { ...claim.facts, pricedHintsOnly: true, ...(hasPlaces && { reserveWithoutPlaces: true }) };
-  return { ...claim, facts };
+  if (!isUpTo019(claim)) return claim;
+  const hasReserve = Boolean(claim.options?.reserve);
+  const hasPlaces = hasReserve && claim.room?.places.length;
+  const facts = {
+    ...claim.facts,
+    ...(hasReserve && { exemptsStranded: true }),
+    ...(isUpTo018(claim) && { pricedHintsOnly: true, ...(hasPlaces && { reserveWithoutPlaces: true }) }),
+  };
+  return { ...claim, ...factsField(facts) };
 }
 
+const RELEASE_0_19 = '0.19.0+c52b2f05bc7d';
 const RELEASE_0_17 = '0.17.0+4ac94ce4b559';
 
 /** Version 0.17 billed the calls of a DaemonSet from today's nodes, also from those that the plan removes. */
@@ -152,7 +158,12 @@ export function isUpTo018(plan: PlanClaim): boolean {
   return isBefore(plan, 19);
 }
 
-/** That release did not count the nodes to drain as today's room, and so excused the outages that a drain made fatal. */
+/** Whether release 0.19 or an earlier one made the plan. */
+export function isUpTo019(plan: PlanClaim): boolean {
+  return isUpTo018(plan) || plan.solverVersion === RELEASE_0_19;
+}
+
+/** Release 0.17 did not count the nodes to drain as today's room, and so excused the outages that a drain made fatal. */
 function hasClosedDrain(plan: PlanClaim): boolean {
   return hasFirstOutages(plan) && Boolean(plan.options?.drain);
 }

@@ -2,12 +2,9 @@
 import { madeFatal } from '../../model/advice/outage-effects.ts';
 import { maxBigint, signedMoney } from '../../model/decimal.ts';
 import { keepsAllNodes } from '../../model/options/goals.ts';
-import { hasDefaultRoom } from '../../model/snapshot/reserve.ts';
-import { shortRoomReason } from '../../reasons/kept-nodes.ts';
 import type { Solve, Solved } from '../solve-request.ts';
 import type { Report } from './format.ts';
 import { figureText, limitField, priceSetting } from './price-setting.ts';
-import { type Advised, adviceNames } from './stated-flags.ts';
 import { forSafeguard } from './steps.ts';
 import { monthlyAmount } from './wording.ts';
 
@@ -40,11 +37,4 @@ export function outageCostText({ resilience, currency }: Pick<Report, 'resilienc
     resilience.outages?.find((one) => one.monthlyCost !== undefined) ?? {};
   if (monthlyCost === undefined) return '';
   return `Keeping room to lose a ${level} (${level}-loss) costs ${figureText(monthlyCost, limit)} ${currency} a month`;
-}
-
-/** Such nodes stay in every step, so the step `zone-room` alone may not show what the room withholds. */
-export function shortRoomText(report: Pick<Report, 'plan' | 'nodes'> & Advised): string {
-  const keepsNodes = report.nodes.some(({ reason }) => reason === shortRoomReason('zone'));
-  if (!keepsNodes || !hasDefaultRoom(report.plan.options.reserve)) return '';
-  return `While the room for a zone's loss is short, no step removes or replaces its nodes; ${adviceNames(report, ['--reserve', 'no-zone-loss'])} plans without it`;
 }

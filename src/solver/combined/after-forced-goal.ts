@@ -1,5 +1,6 @@
 /** `makeRoom` beside a drain, an evacuation or a repair. The forced goal is searched first, and the pods get the room that it leaves. */
 
+import { forcesMoves, rentsReserve } from '../../model/options/goals.ts';
 import { withoutRelaxable } from '../../model/options/relaxable.ts';
 import { DEFAULT_WORK_LIMIT, type ResolvedOptions } from '../../model/options.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
@@ -43,10 +44,11 @@ export function roomAfterForcedGoal(
 
 /** The forced goal, the places, the choice of nodes (`fleet.ts`), and the places on those. */
 function* stages(snapshot: Snapshot, resolved: ResolvedOptions, problem: RoomProblem): Searches {
-  const { repair, openable, reserve } = resolved;
-  const choosesNodes = Boolean(repair && openable && reserve);
+  const choosesNodes = resolved.openable !== undefined && rentsReserve(resolved);
   const unproved = { bounds: trivialBounds(problem), proved: false, binding: [] };
-  const { ordered, relaxed } = yield* forcedGoalStage(snapshot, resolved, problem, unproved);
+  const { ordered, relaxed } = forcesMoves(resolved)
+    ? yield* forcedGoalStage(snapshot, resolved, problem, unproved)
+    : { ordered: EMPTY_SCHEDULE };
   const withRoom = (room: Uint8Array): Verdict => ({ ...unproved, best: ordered, relaxed, room });
   const start = (): Uint8Array => encode(startState(ordered));
   const { room } = yield* turn(

@@ -40,10 +40,11 @@ export class ClusterAfter {
     const openable = (options.openable ?? [])
       .map((pool) => ({ ...pool, name: pool.name + SUFFIX, count: unusedNodes(pool, used).length }))
       .filter(({ count }) => count > 0);
-    const { keepSpread, spreadLevel, spreadExceptions, headroom } = options;
-    this.#options = { repair: true, openable, keepSpread, spreadLevel, spreadExceptions, headroom };
+    const { repair, keepSpread, spreadLevel, spreadExceptions, headroom } = options;
+    this.#options = { repair, openable, keepSpread, spreadLevel, spreadExceptions, headroom };
     this.#outages = Object.fromEntries(outageLevels(options.reserve).map((level) => [`${level}Loss`, true]));
-    this.#otherParts = withoutLevels(options.reserve ?? {});
+    const { rent: _, ...parts } = withoutLevels(options.reserve ?? {});
+    this.#otherParts = parts;
     const running = withPlacedPods(applyPlan({ ...all, nodes }, plan), plan).snapshot;
     this.snapshot = canonicalForRequest(running, this.#options);
   }

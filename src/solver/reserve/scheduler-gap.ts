@@ -17,6 +17,8 @@ const STRANDED = 0.015;
 const SMALL_GAP = 1 / 64;
 /** Large pods count as at least this share of all requests, because smaller ones follow them onto the larger nodes. */
 const LEAST_LARGE_SHARE = 0.6;
+/** Up to this many pods may be taken for too large. Of more, some find a gap as long as the fleet stays. */
+const FEW = { pods: 3, share: 0.03 };
 /** These find a gap to a millionth of the largest request. */
 const BISECTIONS = 20;
 
@@ -58,10 +60,23 @@ export function gapEstimates(sizes: PodSizes, capacities: Iterable<number>, plac
 }
 
 /**
- * Without the pods that are too large for any node, once rollouts have spread the others and before any is lost.
- * @param rooms what each node has for these pods
+ * Without the large pods that even today's fleet has no gap for, because no node that stays would help them. Within the
+ * share that may be stranded they still count, or each plan would free that share for the next one.
+ * @param unstranded without the pods that outages strand today
+ * @param rooms what each of today's nodes has for these pods
  */
-export function fittingOnceSettled(sizes: PodSizes, rooms: readonly number[]): PodSizes {
+export function needingGaps(sizes: PodSizes, unstranded: PodSizes, rooms: readonly number[]): PodSizes {
+  const countOf = (some: PodSizes): number => totalOf(some, () => 1);
+  const fitting = fittingOnceSettled(unstranded, rooms);
+  const areFew = countOf(unstranded) - countOf(fitting) <= Math.max(FEW.pods, FEW.share * countOf(sizes));
+  const needing = areFew ? fitting : unstranded;
+  return countOf(sizes) - countOf(needing) > STRANDED * countOf(sizes) ? needing : sizes;
+}
+
+/**
+ * Without the pods that are too large for any node, once rollouts have spread the others and before any is lost.
+ */
+function fittingOnceSettled(sizes: PodSizes, rooms: readonly number[]): PodSizes {
   const largest = rooms.reduce((a, b) => Math.max(a, b), 0);
   const all = sum(rooms);
   const meanFill = totalOf(sizes, (size) => size) / all;

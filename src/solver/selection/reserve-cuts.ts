@@ -1,6 +1,7 @@
 import { leastRequest, type Problem, released } from '../../model/problem.ts';
 import { sum } from '../core/sum.ts';
 import { hasReserve, largestSurge, type ReservedProblem } from '../reserve/scenarios.ts';
+import { mostExcused } from '../reserve/short-room.ts';
 import { admits, type Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 import { outageCuts, type ScopeRows, scopeRows } from './reserve-scopes.ts';
@@ -117,13 +118,11 @@ export function lossCases(fleet: Fleet): LossCase[] {
   const isSide = problem.movableReplicas > PROVABLE_REPLICAS ? problem.isSide : undefined;
   const movable = new Set(groupWorkload.filter((_, group) => groupMovable[group]));
   if ([...movable].some((w) => !reserve.rescheduled[w])) return [];
-  const isLosable = (node: number): boolean =>
-    reserve.losable[node] === 1 &&
-    !isSide?.[node] &&
-    !reserve.exempt
-      .get(node)
-      ?.values()
-      .some((w) => mayEndOn(fleet, w, node));
+  const isLosable = (node: number): boolean => {
+    if (!reserve.losable[node] || isSide?.[node]) return false;
+    const { exempt, allowance } = mostExcused(reserve, [node]);
+    return ![...exempt, ...allowance.keys()].some((w) => mayEndOn(fleet, w, node));
+  };
   const total = new Float64Array(requested).fill(1);
   for (const [at, amount] of problem.use.entries())
     if (at % resources < requested && !isSide?.[Math.floor(at / resources)]) total[at % resources] += amount;

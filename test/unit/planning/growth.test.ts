@@ -39,6 +39,21 @@ test("the report compares with today's real bill, and the plan cannot be approve
   expect(verdictOn(grown.plan, snapshot, { repairs: true }).objection).toMatch(/made with growth/);
 });
 
+test('growth rents its reserve, and moves no pod from a tainted node', async () => {
+  const tainted = { ...node('c', 'eu-west-1a'), taints: [{ key: 'retiring', effect: 'NoSchedule' }] };
+  const cluster = {
+    defaults: { reserve: { rollouts: true, nodeLoss: true } },
+    nodes: [...snapshot.nodes, tainted],
+    workloads: [
+      { name: 'web', requests: { cpu: '1' }, replicas: { a: 2, b: 1 }, maxReplicas: 10 },
+      { name: 'mail', requests: { cpu: '100m' }, replicas: { c: 1 }, maxReplicas: 1 },
+    ],
+  };
+  const { plan } = await report(cluster, { openable, steps: [] }, { growth: 1.3 });
+  expect([plan.options.repair, plan.slots, plan.unmet ?? []]).toEqual([undefined, [], []]);
+  expect(plan.opened).toHaveLength(1);
+});
+
 test('a factor below 1 is refused', async () => {
   await expect(report(snapshot, {}, { growth: 0.5 })).rejects.toThrow(/factor from 1 to 99/);
 });

@@ -8,6 +8,7 @@
  */
 import { memoized } from '../../../model/values/memoized.ts';
 import { type Pod, podsOf, type ReservedProblem } from '../../reserve/scenarios.ts';
+import { isExcused } from '../../reserve/short-room.ts';
 import type { Packing } from '../packing/packing.ts';
 import { ESTIMATE } from '../tuning.ts';
 import type { NodeSet } from './fleets.ts';
@@ -195,7 +196,8 @@ export class LossEstimate {
     const { requested, resources, demand, groupWorkload, reserve } = this.#problem;
     const { weight } = this.#packing.replicas;
     const isExempt =
-      reserve.exempt.size > 0 && reserve.exempt.get(this.#nodes[position])?.has(groupWorkload[group]);
+      reserve.shortNodes.size > 0 &&
+      isExcused(reserve.shortNodes.get(this.#nodes[position]), groupWorkload[group]);
     const isReplaced = this.#classOf[group] >= 0 && !isExempt;
     const entry = position * this.#classes + this.#classOf[group];
     if (isReplaced) this.#pods[entry] += count;

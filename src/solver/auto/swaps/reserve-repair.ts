@@ -232,7 +232,12 @@ export class ReserveRepair {
   }
 
   #lossOf(node: number): Scenario {
-    this.#losses[node] ??= lossAt(this.#problem, node, this.#simulation.residents);
+    this.#losses[node] ??= lossAt(
+      this.#problem,
+      node,
+      this.#simulation.residents,
+      this.#simulation.replaced.get(node),
+    );
     return this.#losses[node];
   }
 
