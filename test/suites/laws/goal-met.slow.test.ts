@@ -112,7 +112,7 @@ test('goalMet is true exactly if the replay finds the goal met', { timeout: 1_20
     const isMet = isMetInReplay(request, plan);
     const about = `seed ${seed}, ${request.goal}: ${headline}`;
     expect([plan.goalMet, goalMet], about).toEqual([isMet, isMet]);
-    expect(/^Cannot |no room for|, but /i.test(headline), about).toBe(!isMet);
+    expect(/^Cannot |no room for|, but (?!one with)/i.test(headline), about).toBe(!isMet);
     unmet += Number(!isMet);
     if (request.goal === 'growth') continue;
     const { violations } = check(request.snapshot, { ...plan, goalMet: !isMet });
