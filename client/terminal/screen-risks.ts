@@ -1,6 +1,6 @@
 /** Selects the risks of the first screen: what a plan breaks or cannot do, with one line for each cause. */
 
-import { lossesOf, mayAdviseReserve } from '../../src/model/advice/fatal-losses.ts';
+import { lossesOf, mayAdviseReserve, withoutRentAdvice } from '../../src/model/advice/fatal-losses.ts';
 import { madeFatal } from '../../src/model/advice/outage-effects.ts';
 import { type FindingName, hasTrait, isFinding, nameOf } from '../../src/model/findings/lookup.ts';
 import { hasDefaultRoom } from '../../src/model/snapshot/reserve.ts';
@@ -8,6 +8,7 @@ import { counted } from '../../src/model/values/counted.ts';
 import { someOf } from '../../src/model/values/prose.ts';
 import type { Report, Risk } from '../../src/planning/report/format.ts';
 import { isKeptByHints } from '../../src/planning/report/hints.ts';
+import { rentRoomText } from '../../src/planning/report/outage-advice.ts';
 import { failingText } from '../../src/planning/report/resilience.ts';
 import { NAMES } from '../../src/planning/report/risks.ts';
 
@@ -25,7 +26,13 @@ const isOutage = ({ code }: Risk): boolean => hasTrait(code, 'fatal-outage');
 
 /** The worst first. `-o wide` and the report have all risks, each on its own. */
 export function screenRisks(report: Report): Risk[] {
-  const kept = report.risks.filter((risk) => !isRemark(risk, report));
+  const kept = report.risks
+    .filter((risk) => !isRemark(risk, report))
+    .map((risk) =>
+      isFinding('short-outage')(risk) && rentRoomText(report)
+        ? { ...risk, message: withoutRentAdvice(risk.message) }
+        : risk,
+    );
   return withFilesCounted(withLacksJoined(withPlacesJoined(withLossesJoined(kept, report), report)));
 }
 

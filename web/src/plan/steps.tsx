@@ -3,7 +3,7 @@ import type { Report, Step } from '../../../src/planning/report/format.ts';
 import { stepsFor } from '../../../src/planning/report/reader.ts';
 import { settingNames } from '../../../src/planning/report/setting-names.ts';
 import { addedBy, conditionText, fruitlessText, ladderTitle } from '../../../src/planning/report/steps.ts';
-import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
+import { percent, requestChangeText, roughly, shownGap } from '../../../src/planning/report/wording.ts';
 import type { RequestChange } from '../../../src/planning/right-sizing/request-change.ts';
 import { Card, List, OfferButton } from '../ui/parts.tsx';
 import type { SummaryProps } from './summary.tsx';
@@ -30,7 +30,7 @@ export function Steps({
   const unplanned = further.filter((step) => step.status === 'needs-data');
   const today = Number(monthlyBill.before);
   const row = (step: Step): JSX.Element => {
-    const { id, title, monthlyCost = '0', monthlySaving = '0', gap = '0', risk, requires, flags } = step;
+    const { id, title, monthlyCost = '0', monthlySaving = '0', risk, requires, flags } = step;
     // The patches of a step that this plan includes belong to this plan.
     const { changes } =
       step === first ? (further.find((each) => each.status === 'included' && each.changes) ?? step) : step;
@@ -47,7 +47,7 @@ export function Steps({
             </strong>
             {step.isLowerBound && ' at least'}
             {adds && `, ${roughly(adds)} more than ${step.standsAlone ? 'this plan' : 'the step before'}`},
-            for a bill of {roughly(monthlyCost)}; gap {percent(gap)}
+            for a bill of {roughly(monthlyCost)}; gap {percent(shownGap(step))}
           </span>
           {step !== first && (
             <span class="muted">
