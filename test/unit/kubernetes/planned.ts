@@ -30,7 +30,8 @@ export async function planned(
   given: Given = {},
 ): Promise<Planned> {
   const answer = converted(objects, { nodePrices, ...given });
-  const { snapshot } = answer;
+  // The whole conversion always adds `defaults`, which mark a snapshot as converted.
+  const snapshot = { ...answer.snapshot, defaults: {} };
   expect(readSnapshot(snapshot)).toEqual({ snapshot });
   const { plan, rejected } = await solve(snapshot, options, engine, 'test');
   expect(rejected).toEqual([]);
