@@ -13,9 +13,12 @@ export interface PodScope {
 /** Smaller scopes get no rows of their own. That weakens the bound and the margin, but never the rule. */
 export const MOST_SCOPES = 16;
 
-/** The scopes with the most groups first. */
-export const podScopesOf = perReserve(({ reserve, groupNode }): PodScope[] => {
-  const byRow = [...Map.groupBy(groupNode.keys(), (group) => reserve.allowed[group])].sort(
+/** By the pods' selectors, tolerations and volumes. */
+export const podScopesOf = perReserve(({ reserve }): PodScope[] => scopesBy(reserve.allowed));
+
+/** The scopes with the most groups first. @param rows [group], of which equal ones are one object */
+export function scopesBy(rows: readonly Uint8Array[]): PodScope[] {
+  const byRow = [...Map.groupBy(rows.keys(), (group) => rows[group])].sort(
     ([, a], [, b]) => b.length - a.length,
   );
   return byRow.slice(0, MOST_SCOPES).map(([allowed, own]) => ({
@@ -23,7 +26,7 @@ export const podScopesOf = perReserve(({ reserve, groupNode }): PodScope[] => {
     own,
     groups: byRow.flatMap(([row, groups]) => (isWithin(row, allowed) ? groups : [])),
   }));
-});
+}
 
 /** Whether each node of the first row is one of the second. */
 export function isWithin(row: Uint8Array, allowed: Uint8Array): boolean {

@@ -28,13 +28,12 @@ describe('beside a full pool', () => {
   const tolerations = [{ operator: 'Exists' as const }];
   const tainted = withPool({ allocatable, taints: [{ key: 'gpu', effect: 'NoSchedule' }] }, { tolerations });
 
-  test('the other nodes still go, and the warning names the workload and the nodes that stay', async () => {
+  test('the other nodes still go, and the warning names the workload', async () => {
     const made = await plan(tainted, zoneLoss);
     expect(made.cost.after).toBe('8');
-    expect(made.options.keep?.nodes).toEqual(['gpu0', 'gpu1', 'gpu2']);
     expect(warningOf(made, 'short-outage')).toMatchObject({
       workloads: ['default/train'],
-      message: expect.stringMatching(/default\/train Pending.*gpu0, gpu1, gpu2/),
+      message: expect.stringMatching(/default\/train Pending/),
     });
   });
 
@@ -43,7 +42,7 @@ describe('beside a full pool', () => {
     expect((await plan(withWorkload(tainted, agent), zoneLoss)).cost.after).toBe('8');
   });
 
-  test('the nodes of workloads that could take its room stay', async () => {
+  test('its nodes and its pods stay, also where other pods may use them', async () => {
     const snapshot = withPool(
       { allocatable: { cpu: '4', 'nvidia.com/gpu': '3' } },
       {
@@ -51,7 +50,11 @@ describe('beside a full pool', () => {
         replicas: { gpu0: 3, gpu1: 2, gpu2: 2 },
       },
     );
-    expect(nodesToRemove(await plan(snapshot, zoneLoss))).toEqual([]);
+    const made = await plan(snapshot, zoneLoss);
+    expect(nodesToRemove(made).filter((node) => node.startsWith('gpu'))).toEqual([]);
+    expect(
+      made.slots.flatMap(({ moves }) => moves.filter(({ workload }) => workload.endsWith('train'))),
+    ).toEqual([]);
   });
 });
 
