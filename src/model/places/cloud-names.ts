@@ -1,6 +1,6 @@
 /** What the names of places and of instance types say about the large clouds. */
 import { CLOUDS, type Cloud } from '../snapshot/bill.ts';
-import { parseInstanceType, regionOfZone } from '../snapshot/instances.ts';
+import { regionOfZone } from '../snapshot/instances.ts';
 
 export const REGION_CODES: Readonly<Record<Cloud, RegExp>> = {
   aws: /^(af|ap|ca|eu|il|me|mx|sa|us)(-gov)?-((north|south)(east|west)?|east|west|central)-\d$/,
@@ -48,11 +48,4 @@ export function isSameRegion(one: string, other: string | undefined): boolean {
 
 export function largeCloud(cloud: string | undefined): Cloud | undefined {
   return CLOUDS.find((each) => each === cloud);
-}
-
-/** Other providers' types resemble those of AWS, but lack its sizes. @param type in lower case */
-export function cloudOfInstance(type = ''): Cloud | undefined {
-  if (/^custom-\d+-\d+/.test(type)) return 'google';
-  const { cloud } = parseInstanceType(type);
-  return cloud !== 'aws' || /\.(nano|micro|small|medium|\d*x?large|metal.*)$/.test(type) ? cloud : undefined;
 }

@@ -1,6 +1,5 @@
-import { cloudOfInstance } from '../places/cloud-names.ts';
 import type { NodeNeed } from '../snapshot/facts.ts';
-import { labelOf } from '../snapshot/instances.ts';
+import { cloudOfInstance, labelOf } from '../snapshot/instances.ts';
 import { withFacts } from '../snapshot/with-facts.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
 import { replacedEntryNodes } from './entry-nodes.ts';

@@ -124,3 +124,10 @@ function flexible(group: string, units: number): Pick<InstanceType, 'flexibility
 export function familyKey(name: string): string {
   return name.toLowerCase().replaceAll(/^standard|(series|family)$|[^a-z\d]/g, '');
 }
+
+/** Other providers' types resemble those of AWS, but lack its sizes. @param type in lower case */
+export function cloudOfInstance(type = ''): Cloud | undefined {
+  if (/^custom-\d+-\d+/.test(type)) return 'google';
+  const { cloud } = parseInstanceType(type);
+  return cloud !== 'aws' || /\.(nano|micro|small|medium|\d*x?large|metal.*)$/.test(type) ? cloud : undefined;
+}
