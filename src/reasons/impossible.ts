@@ -103,6 +103,7 @@ export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]
   const remaining = [...problem.nodeNames.keys()].filter((node) => !emptied.includes(node));
   const mustReschedule =
     reserve.shortNodes.size === 0 && !reserve.rescheduled.includes(0) && !reserve.losable.includes(0);
+  const grown = reserve.growth.filter((w) => !reserve.shortGrowth.allowance.has(w));
   return problem.resourceNames.slice(0, problem.requested).some((_, k) => {
     const capacities = remaining.map((n) =>
       Math.max(reserve.capacity[n * resources + k], use[n * resources + k]),
@@ -113,7 +114,7 @@ export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]
       0,
     );
     const requests = (workloads: readonly number[]) => workloads.map((w) => demand[w * resources + k]);
-    const growth = requests(reserve.growth).reduce((a, b) => a + b, 0);
+    const growth = requests(grown).reduce((a, b) => a + b, 0);
     const surge = requests(reserve.rollouts).reduce((a, b) => Math.max(a, b), 0);
     const lost = mustReschedule && needed > 0 ? Math.min(...capacities) : 0;
     return capacities.reduce((a, b) => a + b, 0) < needed + Math.max(growth, surge, lost);

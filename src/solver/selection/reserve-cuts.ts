@@ -1,7 +1,7 @@
 import { leastRequest, type Problem, released } from '../../model/problem.ts';
 import { sum } from '../core/sum.ts';
 import { hasReserve, largestSurge, type ReservedProblem } from '../reserve/scenarios.ts';
-import { mostExcused } from '../reserve/short-room.ts';
+import { leastGrowth, mostExcused } from '../reserve/short-room.ts';
 import { admits, type Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 import { outageCuts, type ScopeRows, scopeRows } from './reserve-scopes.ts';
@@ -48,7 +48,7 @@ export function reserveCuts(fleet: Fleet): ScopeRows {
       column.nodes.reduce((most, node) => Math.max(most, available[node * resources + k]), 0),
     );
     const requests = (workloads: readonly number[]) => workloads.map((w) => demand[w * resources + k]);
-    const growth = requests(reserve.growth).reduce((a, b) => a + b, 0);
+    const growth = requests(leastGrowth(problem)).reduce((a, b) => a + b, 0);
     const extra = Math.max(largestSurge(problem, reserve.rollouts, k), growth);
     if (!nodes.every(Number.isFinite)) return [];
     const cut = { nodes, moves: 0, slots: 0, isCapacity: true };
@@ -120,7 +120,7 @@ export function lossCases(fleet: Fleet): LossCase[] {
   if ([...movable].some((w) => !reserve.rescheduled[w])) return [];
   const isLosable = (node: number): boolean => {
     if (!reserve.losable[node] || isSide?.[node]) return false;
-    const { exempt, allowance } = mostExcused(reserve, [node]);
+    const { exempt, allowance } = mostExcused(problem, [node]);
     return ![...exempt, ...allowance.keys()].some((w) => mayEndOn(fleet, w, node));
   };
   const total = new Float64Array(requested).fill(1);

@@ -143,3 +143,73 @@ describe('a run that replaces nodes while the room is short', async () => {
     ).not.toEqual([]);
   });
 });
+
+describe('a run beside new pods', () => {
+  const named = (count) => Array.from({ length: count }, (_, n) => `n${n}`);
+  const eachWith = (names, pods) => Object.fromEntries(names.map((name) => [name, pods]));
+  function stoppedBy(snapshot, made, newcomer) {
+    const approval = scopeOf(made, snapshot);
+    const cluster = {
+      nodes: [...snapshot.nodes, ...approval.open],
+      workloads: [...snapshot.workloads, newcomer],
+    };
+    const added = approval.open.map(({ name }) => name);
+    return reserveViolations({ snapshot: cluster, added, options: {}, approval }, made.slots);
+  }
+
+  test('stops if its few large nodes would strand pods that the small ones would not', async () => {
+    const snapshot = {
+      nodes: named(8).map((name) => node(name, 4)),
+      workloads: [app('web', '500m', eachWith(named(8), 3))],
+    };
+    const openable = [{ ...node('big', 16, 0.9), count: 2 }];
+    const made = await plan(snapshot, { reserve: { nodeLoss: true }, openable });
+    const newcomer = app(
+      'new',
+      '1',
+      eachWith(
+        made.opened.map((opened) => opened.node),
+        5,
+      ),
+    );
+    expect(stoppedBy(snapshot, made, newcomer)).not.toEqual([]);
+  });
+
+  test('stops if its moves would fill the only pool that a workload may use', async () => {
+    const inPool = (name, cpu) => ({ ...node(name, cpu), labels: { pool: name[0] } });
+    const snapshot = {
+      nodes: [
+        { ...inPool('a1', 6), taints: [{ key: 'db', effect: 'NoSchedule' }] },
+        inPool('a2', 12),
+        inPool('b1', 4),
+        inPool('b2', 4),
+      ],
+      workloads: [
+        { ...app('db', '1', { a1: 6 }), nodeSelector: { pool: 'a' }, tolerations: [{ operator: 'Exists' }] },
+        { ...app('pin', '100m', { a2: 1 }), movable: false },
+        app('web', '1', { b1: 3, b2: 2 }),
+      ],
+    };
+    const options = { reserve: { nodeLoss: true, nodes: ['a1'] }, keep: { nodes: ['a1', 'a2'] } };
+    expect(stoppedBy(snapshot, await plan(snapshot, options), app('new', '1', { a2: 5 }))).not.toEqual([]);
+  });
+
+  test('goes on if a scale-up lacks as much room with it as without', async () => {
+    const snapshot = {
+      nodes: named(6).map((name) => node(name, '4200m')),
+      workloads: [app('web', '500m', eachWith(named(6), 7))],
+    };
+    const openable = [{ ...node('twin', '4200m', 0.7), count: 6 }];
+    const made = await plan(snapshot, { workLimit: 20_000, reserve: { scaleUp: 100 }, openable });
+    expect(stoppedBy(snapshot, made, app('new', '10m', { [made.opened[0].node]: 1 }))).toEqual([]);
+  });
+});
+
+test('a drain goes first where a node loss is short without the drained node', async () => {
+  const snapshot = {
+    nodes: [node('large', 8), node('s1', 4), node('s2', 4), node('s3', 4)],
+    workloads: [app('web', '500m', { large: 15, s1: 1, s2: 1, s3: 1 })],
+  };
+  const made = await plan(snapshot, { reserve: { nodeLoss: true }, drain: { nodes: ['s3'] } });
+  expect([nodesToRemove(made), made.goalMet]).toEqual([['s3'], true]);
+});

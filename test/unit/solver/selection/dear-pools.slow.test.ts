@@ -165,7 +165,7 @@ test('beside side nodes and exempt workloads, no bound is above the optimum', {
     const optimum = reservedOptimum(snapshot, options);
     const model = modelOf(snapshot, options);
     const { problem } = model.fleet;
-    if (problem.isSide && problem.reserve?.exempt.size && model.lossCases.length > 0) exempting += 1;
+    if (problem.isSide && problem.reserve?.shortNodes.size && model.lossCases.length > 0) exempting += 1;
     // The plan of so few replicas gets its bound from other phases too, so the master is also asked directly.
     const { bound } = complete(selectAmongCases(model, { alpha: problem.alpha }, [], Infinity, 100_000));
     const [least] = relaxationBounds(problem, Math.ceil(bound), scoreOf(problem, EMPTY_SCHEDULE));
