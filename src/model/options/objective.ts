@@ -23,11 +23,12 @@ export const Level = z
         bound: Amount.describe('Lower bound for the plans that keep the margin.'),
         gap: Amount.describe('The gap to that bound.'),
       })
-      .meta({ id: 'MarginBound' })
-      .optional()
-      .describe(
-        'With room for an outage, in the level that has the price: the bound and the gap among the plans whose nodes also keep the margin for the scheduler.',
-      ),
+      .meta({
+        id: 'MarginBound',
+        description:
+          'With room for an outage, in the level that has the price: the bound and the gap among the plans whose nodes also keep the margin for the scheduler.',
+      })
+      .optional(),
   })
   .meta({ id: 'Level' });
 export type Level = z.infer<typeof Level>;

@@ -11,7 +11,14 @@ interface Outcome {
 }
 
 /** Whether a plan does all that its request demands. Undefined for a request that only asks for an improvement. */
-export function goalMet({ options, violations, unmet, unreached, room, facts }: Outcome): boolean | undefined {
+export function goalMet({
+  options,
+  violations,
+  unmet,
+  unreached,
+  room,
+  facts,
+}: Outcome): boolean | undefined {
   // An empty target is not echoed, but its strategy is.
   const hasTarget = options.strategy === 'target';
   const hasDemand = (['drain', 'evacuate', 'repair', 'makeRoom'] as const).some((goal) =>

@@ -29,10 +29,13 @@ test('a released database gives the same responses, and its running job finishes
   ]);
   // Responses may gain fields.
   const withoutOverview = JSON.stringify({
-    items: items.map((item: object) => ({ ...item, overview: undefined })),
+    items: items.map((item: object) => ({ ...item, overview: undefined, revision: undefined })),
   });
   const withoutLinks = async (path: string) =>
-    (await get(path)).replaceAll(/,"scoresUrl":"[^"]+"|,"bill":\{"currency":"\w+","monthly"[^}]+\}/g, '');
+    (await get(path)).replaceAll(
+      /,"(scoresUrl|revision)":"[^"]+"|,"bill":\{"currency":"\w+","monthly"[^}]+\}/g,
+      '',
+    );
   for (const [path, digest] of Object.entries(released.responses))
     expect(await sha256(path === '/v1/deployments' ? withoutOverview : await withoutLinks(path)), path).toBe(
       digest,

@@ -122,7 +122,7 @@ describe('a reserve for outages', () => {
     const { violations } = checkPlan(snapshot, resolveOptions(snapshot, zoneLoss), {
       slots: (await plan(snapshot)).slots,
     });
-    expect(violations[0].message).toMatch(/already leaves pods Pending, and the plan removes/);
+    expect(violations[0].message).toMatch(/after the plan, losing the zone .* would leave 8 pods Pending/);
   });
 
   test('fails a later check once new pods have taken the room', async () => {

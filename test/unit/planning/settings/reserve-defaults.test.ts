@@ -96,13 +96,11 @@ describe('the default room for a zone', () => {
     expect(next.command).not.toContain('no-zone-loss');
   });
 
-  test('is named by the headline where it is short, and keeps every node', async () => {
-    const made = await report(clusterOf('1750m'), { ...BRIEFLY, steps: ['none'] });
-    const why = "it adds to the room for a zone's loss, which is already short";
-    expect(made.headline).toBe(`Nothing to save as it is: all 9 nodes stay, each because ${why}`);
-    expect(new Set(made.nodes.map(({ reason }) => reason))).toEqual(new Set([why]));
+  test('keeps every node where it is short, and the screen says so', async () => {
+    const made = await report(clusterOf('1500m'), { ...BRIEFLY, steps: ['none'] });
+    expect(made.nodesToRemove).toEqual([]);
     for (const lines of [made.facts, screenAdvice(made, 200).flat()])
-      expect(lines.join(' ')).toContain('--reserve no-zone-loss plans without it');
+      expect(lines.join(' ')).toContain("the room for a zone's loss keeps 2 more");
   });
 
   test('is the reason of the nodes that stay because it gave way, unlike a stated keep', async () => {
@@ -127,7 +125,7 @@ test('growth rents the default room for a lost node, but not for a zone', async 
   const snapshot = clusterOf('1');
   const openable = offers(3).map((pool) => ({ ...pool, allocatable: { cpu: 4, pods: 110 } }));
   const grown = await report(snapshot, { ...BRIEFLY, openable }, { growth: 2 });
-  expect(grown.plan.options.reserve).toEqual({ rollouts: true, nodeLoss: true });
+  expect(grown.plan.options.reserve).toEqual({ rollouts: true, nodeLoss: true, rent: true });
   expect([grown.plan.opened?.length, grown.resilience.nodeLoss.after]).toEqual([1, 0]);
   expect(grown.facts[0]).not.toContain('% of the least');
   const bare = await report(snapshot, { ...BRIEFLY, openable, reserve: 'none' }, { growth: 2 });

@@ -137,7 +137,7 @@ describe('an upload', () => {
     await upload(asForm({ dump: JSON.stringify(shop), config: 'maxSlots: 3' }, 'allowRecreate=false'));
     expect(await options()).toEqual({ maxMoves: 1, exclude, allowRecreate: false, maxSlots: 3 });
     await upload(asJson({ objects: shop, options: { maxSlots: 2 } }));
-    expect(await options()).toEqual({ maxSlots: 2 });
+    expect(await options()).toEqual({ maxMoves: 1, exclude, maxSlots: 2 });
     expect(await audits()).toBe(5);
   });
 
