@@ -134,8 +134,9 @@ function mayOpenNodes(plan: StoredDeploymentPlan): boolean {
 }
 
 async function opensAtEstimates(store: TenantStore, found: Judged): Promise<boolean> {
-  const plan = mayOpenNodes(found.plan) && (await planOf(store, found, found.plan.id));
-  if (!plan || !plan.opened?.length) return false;
+  if (!mayOpenNodes(found.plan)) return false;
+  const plan = await planOf(store, found, found.plan.id);
+  if (!plan?.opened?.length) return false;
   return usesEstimates({
     request: { snapshot: await latestSnapshot(store, found), options: plan.options },
     plan,
