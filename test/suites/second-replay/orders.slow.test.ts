@@ -9,7 +9,7 @@ import { withNodeRules } from '../../generate/node-rules.ts';
 import { withPodRules } from '../../generate/pod-rules.ts';
 import { type Random, random } from '../../generate/random.ts';
 import { tinySnapshot } from '../../generate/tiny-snapshot.ts';
-import { listReplicas } from './copies.ts';
+import { listReplicas, withZoneLabel } from './copies.ts';
 import { isOnArrival } from './on-arrival.ts';
 import { everyOrder, type OneMove } from './orders.ts';
 
@@ -68,7 +68,7 @@ test('a slot holds exactly when no order of its arrivals and departures is refus
       (violation) => ASKED.includes(violation.rule) && isOnArrival(violation, plan),
     );
     const { refused, lets } = everyOrder(
-      snapshot,
+      { ...snapshot, nodes: snapshot.nodes.map(withZoneLabel) },
       moves.length > 0 ? replicasOf(snapshot, moves) : [],
       moves,
     );

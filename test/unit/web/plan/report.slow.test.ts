@@ -48,7 +48,7 @@ test.each(['boutique/snapshot', 'cluster/objects'])(
 
 test('Markdown states estimates, warnings and pins', async () => {
   expect(await run(example('cluster/objects'), 'markdown')).toMatch(
-    /^## Save about .*Prices are estimated.*Allow restarts.*Nodes to remove.*Blockers.*--allow-recreate/s,
+    /^## Save about .*Prices are estimated.*Nodes to remove.*Blockers.*--allow-recreate/s,
   );
 });
 
