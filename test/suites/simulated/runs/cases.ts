@@ -38,7 +38,16 @@ export const CASES: readonly Case[] = [
     /pg-0 did not become Ready on a, and is on/,
     drawRun,
   ),
-  seeded('a lost limit does not stop the rest of a rollback', 5151028, /Rolling back: \d+ move/, drawRun),
+  seeded(
+    'a lost limit does not stop the rest of a rollback',
+    5151028,
+    /still missed.*Rolling back: \d+ move/s,
+    (seed) => {
+      // The default strategy would spare the restart of `db`, and so stay in one location.
+      const drawn = drawRun(seed);
+      return { ...drawn, settings: { ...drawn.settings, strategy: 'exact' } };
+    },
+  ),
   seeded('a repair waits until a quota has released its copies', 5151048, /Waiting for c: .*quota/, drawRun),
   seeded(
     'a repair waits for the host port of a withdrawn copy',

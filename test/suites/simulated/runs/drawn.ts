@@ -90,6 +90,7 @@ export type Disturbance = { readonly at: Moment; readonly afterS?: number } & (
 );
 
 interface Settings {
+  readonly strategy?: string;
   readonly pack?: boolean;
   readonly keepLatency?: boolean;
   readonly latencyIn?: 'end';
