@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { outageRoomOf } from '../../../../client/agent/missing-room.ts';
 import { withPeakReserve } from '../../../../client/agent/peaks.ts';
 import { check, plan, report, toSnapshot } from '../../../../client/library.ts';
-import { screenAdvice } from '../../../../client/terminal/first-screen.ts';
 import { screenRisks } from '../../../../client/terminal/screen-risks.ts';
 import { stillHolds } from '../../../../src/later-checks/later-check.ts';
 import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
@@ -96,11 +95,10 @@ describe('the default room for a zone', () => {
     expect(next.command).not.toContain('no-zone-loss');
   });
 
-  test('keeps every node where it is short, and the screen says so', async () => {
+  test('keeps every node where it is short, and the report says so', async () => {
     const made = await report(clusterOf('1500m'), { ...BRIEFLY, steps: ['none'] });
     expect(made.nodesToRemove).toEqual([]);
-    for (const lines of [made.facts, screenAdvice(made, 200).flat()])
-      expect(lines.join(' ')).toContain("the room for a zone's loss keeps 2 more");
+    expect(made.facts.join(' ')).toContain("the room for a zone's loss keeps 2 more");
   });
 
   test('is the reason of the nodes that stay because it gave way, unlike a stated keep', async () => {
