@@ -3,14 +3,14 @@ import { disruptionsAllowed } from './apps.ts';
 import { type Cluster, type Host, hostFor, requestOf, sharesOf } from './scheduler.ts';
 
 /** Drains the emptiest node whose pods the scheduler can place, until there is none. */
-export function consolidate(cluster: Cluster, evictions = 0): { nodes: number; evictions: number } {
+export function consolidate(cluster: Cluster, evictions = 0): Cluster & { evictions: number } {
   const hosted = Map.groupBy(cluster.pods, ({ host }) => host);
   const shareOf = (host: Host): number => Math.max(...sharesOf(hosted.get(host) ?? []));
   for (const host of cluster.hosts.toSorted((a, b) => shareOf(a) - shareOf(b))) {
     const after = drained(cluster, host);
     if (after) return consolidate(after, evictions + after.evictions);
   }
-  return { nodes: cluster.hosts.length, evictions };
+  return { ...cluster, evictions };
 }
 
 function drained(cluster: Cluster, gone: Host): (Cluster & { evictions: number }) | undefined {

@@ -2,7 +2,7 @@
  * `npm run bench -- charts [FIRST_SEED]`: clusters of common charts and databases, beside a model of Karpenter, with
  * and without the search for a safe placement. bench/results/charts.md has the method.
  */
-import { toSnapshot } from '../../client/library.ts';
+import { plan as planned, toSnapshot } from '../../client/library.ts';
 import { setbacksOf } from '../../src/model/advice/setbacks.ts';
 import { nodesToRemove } from '../../src/model/plan/removable.ts';
 import type { Plan } from '../../src/model/plan.ts';
@@ -14,6 +14,7 @@ import { runStrategy } from '../../src/solver/run/run-strategy.ts';
 import { draft } from '../../src/solver/solve.ts';
 import { printRow } from '../fleets/measure.ts';
 import { drawCluster } from './cluster.ts';
+import { clusterAfter, floorOf, rolled } from './disruption.ts';
 import { dumpOf } from './dump.ts';
 import { consolidate } from './karpenter.ts';
 
@@ -43,11 +44,21 @@ async function measure(seed: number, isUntidy: boolean): Promise<Record<string, 
   if (rejected.length > 0 || plan.cost.after !== plain.cost.after)
     throw new Error(`seed ${seed}: a wrong plan`);
   const lost = (each: Plan): number => setbacksOf(snapshot, each, () => undefined).preferences.length;
+  const after = clusterAfter(made, plan);
+  const later = toSnapshot(dumpOf(rolled(after, seed)), { estimatePrices: true });
+  const second = await planned(later.snapshot, { restarts: 'evictable' });
+  const peerSecond = consolidate(rolled(peer, seed));
   return {
-    nodes: snapshot.nodes.length - nodesToRemove(plan).length,
-    peerNodes: peer.nodes,
+    nodes: after.hosts.length,
+    peerNodes: peer.hosts.length,
     moves: plan.objective.moves,
     peerEvictions: peer.evictions,
+    floor: floorOf(made, after),
+    peerFloor: floorOf(made, peer),
+    secondMoves: second.objective.moves,
+    secondFreed: nodesToRemove(second).length,
+    peerSecondEvictions: peerSecond.evictions,
+    peerSecondFreed: peer.hosts.length - peerSecond.hosts.length,
     lost: lost(plan),
     lostWithout: lost(plain),
     cpuMs: searchMs + safeMs + checkMs,
