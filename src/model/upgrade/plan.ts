@@ -70,7 +70,6 @@ export function withRulesOfRelease(claim: PlanClaim): PlanClaim {
   return { ...claim, ...factsField(facts) };
 }
 
-const RELEASE_0_19 = '0.19.0+c52b2f05bc7d';
 const RELEASE_0_17 = '0.17.0+4ac94ce4b559';
 
 /** Version 0.17 billed the calls of a DaemonSet from today's nodes, also from those that the plan removes. */
@@ -160,7 +159,7 @@ export function isUpTo018(plan: PlanClaim): boolean {
 
 /** Whether release 0.19 or an earlier one made the plan. */
 export function isUpTo019(plan: PlanClaim): boolean {
-  return isUpTo018(plan) || plan.solverVersion === RELEASE_0_19;
+  return isBefore(plan, 20);
 }
 
 /** Release 0.17 did not count the nodes to drain as today's room, and so excused the outages that a drain made fatal. */
