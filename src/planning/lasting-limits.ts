@@ -5,15 +5,27 @@ import { openedIn } from '../model/options/openable.ts';
 import { isLimiting, withRole } from '../model/options/roles.ts';
 import type { Options } from '../model/options.ts';
 import type { Pool } from '../model/snapshot/node-groups.ts';
+import { resolveReserve } from '../model/snapshot/reserve.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { ErrorList } from '../model/values/error-list.ts';
 import { isRecord } from '../model/values/records.ts';
 import { type StoredOptions, withPermittedOffers } from './stored-options.ts';
 
+/** A value that only lifts a default safeguard is a permission, although its option is a limit. */
+function limitsIn(options: Options): Options {
+  const { reserve, spreadLevel, latencyIn, ...others } = withRole(options, isLimiting);
+  return {
+    ...Object.fromEntries(Object.entries(others).filter(([, value]) => value !== false)),
+    ...(resolveReserve(reserve) && { reserve }),
+    ...(spreadLevel === 'cloud' && { spreadLevel }),
+    ...(latencyIn && latencyIn !== 'end' && { latencyIn }),
+  };
+}
+
 /** The stored limits, without those that need a permission or a purchase which the upload omits, or contradict its goal. */
 export function lastingLimits(stored: StoredOptions, snapshot: Snapshot, stated: Options): Options {
   const { openable: before, ...options } = withPermittedOffers(snapshot, stored);
-  const { maxDowntime, reserve, pools, ...others } = withRole(options, isLimiting);
+  const { maxDowntime, reserve, pools, ...others } = limitsIn(options);
   const { allowRecreate, restarts = 'none', openable = [] } = stated;
   const isReachable = (pool: Pool, offers: Options['openable']): boolean => {
     const errors = new ErrorList();
@@ -54,7 +66,7 @@ export function limitWarnings(
         return isRecord(value) ? Object.keys(value).map((field) => `${name}.${field}`) : name;
       }),
     );
-  const omitted = partsOf(stored).difference(partsOf(stated));
+  const omitted = partsOf(limitsIn(stored)).difference(partsOf(stated));
   const listed = (parts: Set<string>): string => [...parts].sort().join(', ');
   const [kept, dropped] = [omitted.intersection(partsOf(after)), omitted.difference(partsOf(after))];
   return [

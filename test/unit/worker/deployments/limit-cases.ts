@@ -111,7 +111,7 @@ export const LIMIT_CASES: Record<string, LimitCase> = {
     looser: { holdLocations: false },
   },
   keepSpread: { snapshot: GATHERING, stored: { keepSpread: true }, looser: { keepSpread: false } },
-  spreadLevel: { snapshot: GATHERING, stored: { spreadLevel: 'zone' }, looser: { spreadLevel: 'node' } },
+  spreadLevel: { snapshot: GATHERING, stored: { spreadLevel: 'cloud' }, looser: { spreadLevel: 'node' } },
   spreadExceptions: {
     snapshot: GATHERING,
     stored: {},

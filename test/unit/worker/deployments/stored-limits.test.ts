@@ -142,6 +142,16 @@ describe('an upload with options', () => {
     expect(await ask('GET', '/options')).toEqual({ maxMoves: 4 });
   });
 
+  test.each(['none', { zoneLoss: false }])(
+    'restores the default safeguards that stored values have lifted, as with the reserve %j',
+    async (reserve) => {
+      const lifting = { reserve, keepSpread: false, keepRoom: false, spreadLevel: 'node', latencyIn: 'end' };
+      const { ask, upload } = await automatic(DOWNTIME.snapshot, lifting);
+      const { warnings } = await upload({ snapshot: DOWNTIME.snapshot, options: { maxMoves: 5 } });
+      expect([await ask('GET', '/options'), warnings]).toEqual([{ maxMoves: 5 }, undefined]);
+    },
+  );
+
   test('drops a minimum that only its offers could reach, and a least saving beside a drain', async () => {
     const labels = { pool: 'new' };
     const openable = [{ name: 'p', count: 1, pricePerHour: 1, allocatable: { cpu: 1 }, labels }];
