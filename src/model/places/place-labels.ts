@@ -13,6 +13,7 @@ import { regionCodeIn } from './cloud-names.ts';
 import type { Located } from './tree.ts';
 
 const [REGION, FORMER_REGION] = INSTANCE_LABELS.region;
+const [, FORMER_ZONE] = INSTANCE_LABELS.zone;
 
 /** The snapshot as its rules see it. A converted cluster has exactly the labels that kube-scheduler sees. */
 export function withPlaceLabels(snapshot: Snapshot): Snapshot {
@@ -34,7 +35,7 @@ export function placeLabeller({
   return (member) => {
     const { name, labels, location = name } = member;
     if (isStandIn(member)) return member;
-    const zone = statedZone(member);
+    const zone = zoneOf(member);
     const region =
       statedRegion(member) ??
       (location === name ? undefined : regionIn(location)) ??
@@ -47,6 +48,13 @@ export function placeLabeller({
       copies.set(key, { ...(zone && { [ZONE]: zone }), ...(region && { [REGION]: region }), ...labels });
     return { ...member, labels: copies.get(key) };
   };
+}
+
+/** A location must not hide the zone in the former label, by which commitments and traffic are billed. */
+function zoneOf(member: Located): string | undefined {
+  const zone = statedZone(member);
+  const labelled = member.labels?.[ZONE] ?? member.labels?.[FORMER_ZONE] ?? zone;
+  return labelled === zone ? zone : undefined;
 }
 
 function statedRegion({ labels, region }: Located): string | undefined {

@@ -128,3 +128,16 @@ test('a key that a pool has, and any key of a converted cluster, gets no warning
     [true, false, false],
   );
 });
+
+test('a location does not hide the former zone label from a reservation', async () => {
+  const labels = {
+    'failure-domain.beta.kubernetes.io/zone': 'eu-west-1a',
+    'node.kubernetes.io/instance-type': 'm5.large',
+  };
+  const { bill } = await plan({
+    nodes: [{ name: 'n', location: 'rack-1', labels, pricePerHour: 1, allocatable: { cpu: 2 } }],
+    workloads: [{ name: 'web', requests: { cpu: 1 }, replicas: { n: 1 } }],
+    commitments: [{ instanceType: 'm5.large', zone: 'eu-west-1a', count: 1, pricePerHour: 0.5 }],
+  });
+  expect(bill.before).toBe('0.5');
+});
