@@ -111,6 +111,12 @@ test('a narrower include narrows', async () => {
   expect((await decided({ include: { workloads: ['db'] } })).plan.slots).toEqual([]);
 });
 
+test("an upload's setting keeps the other lists of include", async () => {
+  const { ask } = await automatic(BUDGETS.snapshot, { include: { nodes: ['a'] } });
+  await ask('PUT', '/snapshot?namespace=default', { snapshot: BUDGETS.snapshot });
+  expect((await ask('GET', '/options')).include).toEqual({ nodes: ['a'], namespaces: ['default'] });
+});
+
 test('two loosened options do not hide each other', async () => {
   const snapshot = { ...ORDER.snapshot, calls: [{ from: 'web', to: 'db', stress: '1M' }] };
   const { decided } = await automatic(snapshot, { ...ORDER.stored, keepLatency: true });
