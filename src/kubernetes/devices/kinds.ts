@@ -70,11 +70,18 @@ function identifyingAttributes(stocks: readonly Stock[]): Set<string> {
         new Set(devices.map((device) => sortedText(valueIn(device)))).size;
       const telling = byNode.filter((devices) => devices.length > 1 && devices.some(valueIn));
       const varying = telling.filter((devices) => distinct(devices) > 1);
-      return 2 * varying.length > telling.length || (all.length > 1 && distinct(all) === all.length);
+      const isCommon = 2 * varying.length > telling.length;
+      const isPosition = varying.some((devices) => isPositional(key, valueIn(devices[0])));
+      return isCommon || isPosition || (all.length > 1 && distinct(all) === all.length);
     });
   };
   const byDriver = Map.groupBy(ofOneSize, ({ driver }) => driver);
   return new Set(byDriver.values().flatMap(ofDriver).map(wordOf));
+}
+
+/** A number or a standard attribute names no model. One such as a NUMA node may differ only within large nodes. */
+function isPositional(key: string, value: unknown): boolean {
+  return key.startsWith('resource.kubernetes.io/') || 'int' in recordAt(value);
 }
 
 function attributesOf(device: JsonRecord): [string, unknown][] {

@@ -101,6 +101,20 @@ describe('harmless details pin no pod', () => {
     expect(plan.slots.flatMap(({ moves }) => moves.map(({ to }) => to))).not.toContain('m1');
   });
 
+  test.each([
+    ['numa', (side) => ({ int: side })],
+    ['resource.kubernetes.io/pcieRoot', (side) => ({ string: `pci0000:0${side}` })],
+  ])('a selector for %s, which differs only within one node, pins only its own pod', (key, valueOf) => {
+    const on = (side) => ({ more: { attributes: { type: { string: 'gpu' }, [key]: valueOf(side) } } });
+    const nodes = [gpuNodes('big', { cards: [on(0), on(1)] }), gpuNodes('n1 n2', { cards: [on(0), on(0)] })];
+    const devices = wanting(1, cel(`has(${attribute(key.split('/').at(-1))})`));
+    const answer = converted(dump(nodes, oneOnEach('big'), oneOnEach('n1', { devices })));
+    expect(['big', 'n1'].map((node) => reasonsOf(answer, `shop/on-${node}`))).toEqual([
+      [],
+      ['device-selector'],
+    ]);
+  });
+
   test('a node with one broken card can be evacuated', async () => {
     const broken = gpuNodes('n1', { cards: [...cards(3), tainted('NoSchedule')] });
     const { plan } = await reportOn(dump(broken, gpuNodes('n2'), oneOnEach('n1 n2')), {
