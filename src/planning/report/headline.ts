@@ -34,7 +34,7 @@ type Figures = Pick<
   | 'room'
   | 'reader'
 > &
-  Partial<Pick<Report, 'risks' | 'moreMoves' | 'resilience'>>;
+  Partial<Pick<Report, 'risks' | 'moreMoves' | 'resilience' | 'staying'>>;
 
 /** Above this gap, an empty plan says more about the search than about the cluster. */
 const LARGE_GAP = 0.05;
@@ -230,7 +230,12 @@ function whyNothing(figures: Figures): string {
   const optional = (['move-price', 'other'] as const).find((each) => byKind.has(each));
   const also =
     optional && optional !== kind ? `, and ${keeperOf(optional)} ${byKind.get(optional)?.length}` : '';
-  return `${keeperOf(kind)} ${keptText(length, free.length, reasons.length)}${also}`;
+  // Each of these nodes could go alone, so their number can exceed the one that `staying` gives for the room.
+  const overstates = kind === 'other' && length > (figures.staying?.reserve?.nodes ?? Infinity);
+  const kept = overstates
+    ? 'the nodes whose pods fit elsewhere'
+    : keptText(length, free.length, reasons.length);
+  return `${keeperOf(kind)} ${kept}${also}`;
 }
 
 /** What keeps the nodes whose pods would fit elsewhere. */

@@ -87,7 +87,9 @@ describe('the default room for a zone', () => {
   test('is named by the headline, and priced by a step whose options deliver it', async () => {
     const snapshot = clusterOf('1250m');
     const { headline, steps, next } = await report(snapshot, BRIEFLY);
-    expect(headline).toMatch(/^Nothing to save as it is: the room for a zone's loss keeps/);
+    expect(headline).toMatch(
+      /^Nothing to save as it is: the room for a zone's loss keeps the nodes whose pods fit/,
+    );
     const step = steps.find(({ id }) => id === 'zone-room');
     expect(step).toMatchObject({ status: 'saves', standsAlone: true, flags: ['--reserve', 'no-zone-loss'] });
     const freed = await report(snapshot, { ...BRIEFLY, ...step.options, steps: ['none'] });
