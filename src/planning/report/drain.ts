@@ -32,6 +32,15 @@ export function drainHeadline({
   return `${options.evacuate ? 'Evacuate' : 'Drain'} ${named((options.evacuate ?? options.drain)?.nodes ?? [])}: ${how}`;
 }
 
+/** Names the drained nodes that a protection keeps billed, with the first one's reason. Empty if there is none. */
+export function keptDrainedText({ plan, nodes }: Pick<Report, 'plan' | 'nodes'>): string {
+  const drained = new Set(plan.options.drain?.nodes);
+  const kept = nodes.filter(({ name, reasonCode }) => drained.has(name) && reasonCode === 'protected');
+  if (kept.length === 0) return '';
+  const others = kept.length > 1 ? `. It keeps ${counted(kept.length - 1, 'more drained nodes')} too` : '';
+  return `The plan does not remove ${plain(kept[0].name)}, because ${kept[0].reason}${others}`;
+}
+
 /** One entry for each cause: pods that may not move, a lack of room, and rules. */
 export function drainObstacles(solved: Solved): DrainObstacle[] {
   return obstaclesOf(solved).map((obstacle) => ({ ...obstacle, message: obstacleMessage(obstacle) }));

@@ -61,3 +61,8 @@ test('pods of negative priority are named with their flag, while a plan keeps ro
     await names('--reserve', 'no-zone-loss'),
   ]).toEqual([true, false, false]);
 });
+
+test('a drained node that must stay is named with its reason', async () => {
+  const { out } = await restow('plan', cluster('500m'), '--drain', 'a1,a2', '--keep', 'a1', ...NO_STEPS);
+  expect(out).toContain('The plan does not remove a1, because the option keep lists it.');
+});
