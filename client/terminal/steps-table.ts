@@ -5,7 +5,7 @@ import type { Effects, Report, Step } from '../../src/planning/report/format.ts'
 import { savingQualifier } from '../../src/planning/report/price-setting.ts';
 import type { ShortReport } from '../../src/planning/report/short-report.ts';
 import { replacedText } from '../../src/planning/report/stated-flags.ts';
-import { conditionText, markedTitle } from '../../src/planning/report/steps.ts';
+import { conditionText, markedTitle } from '../../src/planning/report/step-text.ts';
 import { roughly } from '../../src/planning/report/wording.ts';
 import { shellCommand, wrapped } from './layout.ts';
 

@@ -17,8 +17,9 @@ import { isKeptByHints } from './hints.ts';
 import { rebalanceHeadline } from './rebalance.ts';
 import { roomHeadline } from './room.ts';
 import { settingNames } from './setting-names.ts';
-import { typesStep } from './steps.ts';
-import { monthlyAmount, percent, purposeOf, roughly, statedResources } from './wording.ts';
+import { typesStep } from './step-text.ts';
+import { statedResources } from './utilization-text.ts';
+import { monthlyAmount, percent, purposeOf, roughly } from './wording.ts';
 
 type Figures = Pick<
   Report,

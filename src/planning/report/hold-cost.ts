@@ -9,7 +9,8 @@ import { someOf } from '../../model/values/prose.ts';
 import type { Solve, Solved } from '../solve-request.ts';
 import type { Report } from './format.ts';
 import { figureText, limitField, priceSetting } from './price-setting.ts';
-import { forSafeguard, OPTIMIZING } from './steps.ts';
+import { forSafeguard } from './step-effort.ts';
+import { OPTIMIZING } from './steps.ts';
 import { monthlyAmount } from './wording.ts';
 
 /** Empty unless the search finds a lower bill. */

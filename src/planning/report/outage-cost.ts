@@ -5,7 +5,7 @@ import { keepsAllNodes } from '../../model/options/goals.ts';
 import type { Solve, Solved } from '../solve-request.ts';
 import type { Report } from './format.ts';
 import { figureText, limitField, priceSetting } from './price-setting.ts';
-import { forSafeguard } from './steps.ts';
+import { forSafeguard } from './step-effort.ts';
 import { monthlyAmount } from './wording.ts';
 
 /** Adds the price of the smallest level whose room the plan gives up. It takes one search. */

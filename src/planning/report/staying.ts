@@ -7,7 +7,8 @@ import type { Report, ReportNode, Size, Step } from './format.ts';
 import { isPartialDump, KEEPERS } from './headline.ts';
 import { savingQualifier } from './price-setting.ts';
 import { type Advised, adviceNames } from './stated-flags.ts';
-import { addedBy, OPTIMIZING } from './steps.ts';
+import { addedBy } from './step-text.ts';
+import { OPTIMIZING } from './steps.ts';
 import { roughly } from './wording.ts';
 
 type Staying = NonNullable<Report['staying']>;

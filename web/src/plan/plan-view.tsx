@@ -8,12 +8,8 @@ import { findingsOf } from '../../../src/planning/report/findings.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { partColumns, partTitle, shownParts } from '../../../src/planning/report/locations.ts';
 import type { ListedMove } from '../../../src/planning/report/moves.ts';
-import {
-  groupTitle,
-  roughly,
-  statedResources,
-  utilizationColumns,
-} from '../../../src/planning/report/wording.ts';
+import { statedResources, utilizationColumns } from '../../../src/planning/report/utilization-text.ts';
+import { groupTitle, roughly } from '../../../src/planning/report/wording.ts';
 import { Card, List, Table } from '../ui/parts.tsx';
 import { CallGraph } from './call-graph.tsx';
 import { NodeMap } from './node-map.tsx';

@@ -1,9 +1,15 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Report, Step } from '../../../src/planning/report/format.ts';
+import { shownGap } from '../../../src/planning/report/proof-text.ts';
 import { stepsFor } from '../../../src/planning/report/reader.ts';
 import { settingNames } from '../../../src/planning/report/setting-names.ts';
-import { addedBy, conditionText, fruitlessText, ladderTitle } from '../../../src/planning/report/steps.ts';
-import { percent, requestChangeText, roughly, shownGap } from '../../../src/planning/report/wording.ts';
+import {
+  addedBy,
+  conditionText,
+  fruitlessText,
+  ladderTitle,
+} from '../../../src/planning/report/step-text.ts';
+import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
 import type { RequestChange } from '../../../src/planning/right-sizing/request-change.ts';
 import { Card, List, OfferButton } from '../ui/parts.tsx';
 import type { SummaryProps } from './summary.tsx';

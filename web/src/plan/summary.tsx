@@ -12,21 +12,18 @@ import { findingsOf, type RiskEntry, riskEntries } from '../../../src/planning/r
 import type { Report, Risk, Step } from '../../../src/planning/report/format.ts';
 import { latencyObstacles, latencyRemedies } from '../../../src/planning/report/keep-latency.ts';
 import { withLabels } from '../../../src/planning/report/page-phrases.ts';
-import { existingFaults } from '../../../src/planning/report/resilience.ts';
-import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
-import { pricedStayingText } from '../../../src/planning/report/staying.ts';
-import { usedUpText } from '../../../src/planning/report/used-up-pools.ts';
 import {
-  ADDED_TRAFFIC,
-  assumptionsOf,
-  change,
   gapInMoney,
   gatheringCaveat,
   idleCondition,
   marginCondition,
-  otherShares,
-  statedResources,
-} from '../../../src/planning/report/wording.ts';
+} from '../../../src/planning/report/proof-text.ts';
+import { existingFaults } from '../../../src/planning/report/resilience.ts';
+import { offeredRoom, roomOfferText } from '../../../src/planning/report/room.ts';
+import { pricedStayingText } from '../../../src/planning/report/staying.ts';
+import { usedUpText } from '../../../src/planning/report/used-up-pools.ts';
+import { change, otherShares, statedResources } from '../../../src/planning/report/utilization-text.ts';
+import { ADDED_TRAFFIC, assumptionsOf } from '../../../src/planning/report/wording.ts';
 import { amount, gapOf, number } from '../ui/format.ts';
 import { List, OfferButton, Stat } from '../ui/parts.tsx';
 import { BeforeAfter } from './before-after.tsx';

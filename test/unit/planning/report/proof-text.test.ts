@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../../src/model/plan.ts';
-import { proofText } from '../../../../src/planning/report/wording.ts';
+import { proofText } from '../../../../src/planning/report/proof-text.ts';
 import { planOf } from '../../solver/planned.ts';
 
 const snapshot = {

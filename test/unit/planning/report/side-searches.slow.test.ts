@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { plan } from '../../../../client/library.ts';
 import { embedded } from '../../../../client/planner/embedded.ts';
 import type { Options } from '../../../../src/model/options.ts';
-import { briefly } from '../../../../src/planning/report/steps.ts';
+import { briefly } from '../../../../src/planning/report/step-effort.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../../../generate/fleet.ts';
 
 test('on a large cluster, a short search saves about as much as the usual one', async () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { check, plan, report } from '../../../../client/library.ts';
 import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
 import { emptiedSparesText } from '../../../../src/planning/report/emptied-spares.ts';
-import { proofText } from '../../../../src/planning/report/wording.ts';
+import { proofText } from '../../../../src/planning/report/proof-text.ts';
 import {
   drawSettled,
   fleetAfter,
