@@ -6,6 +6,7 @@ export const V8_FLAGS = [
   '--min-semi-space-size=64',
   '--max-semi-space-size=64',
   '--initial-old-space-size=512',
+  '--heap-growing-percent=200',
   '--single-threaded-gc',
   '--wasm-tiering-budget=500000000',
   '--invocation-count-for-maglev=1500',
@@ -21,4 +22,4 @@ export const V8_FLAGS = [
 export const NODE_FLAGS =
   Number.parseInt(process.versions.node, 10) > 26
     ? []
-    : [...V8_FLAGS, '--external-memory-accounted-in-global-limit', '--heap-growing-percent=200'];
+    : [...V8_FLAGS, '--external-memory-accounted-in-global-limit'];

@@ -1,4 +1,4 @@
-import { applyD1Migrations, reset } from 'cloudflare:test';
+import { applyD1Migrations } from 'cloudflare:test';
 import { env } from 'cloudflare:workers';
 import { beforeEach, expect, test } from 'vitest';
 import { sha256 } from '../../../src/model/canonical.ts';
@@ -6,6 +6,7 @@ import { clearOld } from '../../../src/store/clear-old.ts';
 import { parseRetention } from '../../../src/store/retention.ts';
 // The rows that commit 191d912 wrote, and digests of its responses at time 5000. Never regenerate this file.
 import released from '../store/released-database.json';
+import { dropAll } from './database.ts';
 import { endJobs } from './end-jobs.ts';
 import { readRows, restoreRows } from './rows.ts';
 import { startApp } from './start-app.ts';
@@ -15,7 +16,7 @@ const { app } = startApp({ now: () => 5000 });
 const get = async (path: string) => (await app.request(path)).text();
 
 beforeEach(async () => {
-  await reset();
+  await dropAll();
   await applyD1Migrations(env.DB, env.TEST_MIGRATIONS.slice(0, 4));
   await restoreRows(released.rows);
   await applyD1Migrations(env.DB, env.TEST_MIGRATIONS);
