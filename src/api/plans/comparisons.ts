@@ -12,6 +12,12 @@ import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const STAYING = { slots: [] };
+const COMPARED = comparePlans(
+  example.snapshot,
+  {},
+  STAYING,
+  example.moves as Parameters<typeof comparePlans>[3],
+);
 
 /** POST /v1/comparisons. */
 export function comparisons(
@@ -38,11 +44,7 @@ export function comparisons(
         }),
       },
       responses: {
-        200: jsonResponse(
-          'The second input compared with the first.',
-          Comparison,
-          comparePlans(example.snapshot, {}, STAYING, example.moves as Parameters<typeof comparePlans>[3]),
-        ),
+        200: jsonResponse('The second input compared with the first.', Comparison, COMPARED),
       },
     },
     async (context) => {
