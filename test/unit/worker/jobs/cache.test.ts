@@ -174,8 +174,8 @@ describe('what is stored', () => {
       pricePerHour: 1,
       allocatable: { cpu: 400 },
     }));
-    const workloads = Array.from({ length: 25_000 }, (_, i) => ({
-      name: `workload-${'x'.repeat(20)}-${i}`,
+    const workloads = Array.from({ length: 8_000 }, (_, i) => ({
+      name: `workload-${'x'.repeat(200)}-${i}`,
       requests: { cpu: 1 },
       replicas: { [`node-${i % 100}`]: 1 },
       movable: false,

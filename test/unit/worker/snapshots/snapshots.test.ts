@@ -4,6 +4,7 @@ import objects from '../../../../examples/cluster/objects.json';
 import prices from '../../../../examples/cluster/prices.json';
 import type { ClusterSnapshot } from '../../../../src/kubernetes/to-snapshot.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
+import { deployment, list, node } from '../../kubernetes/objects.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -90,14 +91,20 @@ test("a dump with a value above the platform's limit is refused", async () => {
   expect(response.status).toBe(413);
 });
 
+const small = list(node('a'), deployment('web', ['a']));
+
+test('a small dump alone is converted', async () => {
+  expect((await post('/v1/snapshots', { objects: small })).status).toBe(200);
+});
+
 test.each([
   {},
   { objects: null },
   { objects: { items: [] } },
   { items: [] },
   [],
-  { objects, prices: 3 },
-  { objects, extra: 1 },
+  { objects: small, prices: 3 },
+  { objects: small, extra: 1 },
 ])('a body that is something else is a problem', async (body) => {
   const response = await post('/v1/snapshots', body);
   expect(response.status).toBe(422);
