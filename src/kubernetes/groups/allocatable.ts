@@ -4,6 +4,7 @@
  */
 
 import { maxBigint, minBigint } from '../../model/decimal.ts';
+import { perObject } from '../../model/values/memoized.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
 import { lowestPodLimit } from '../machines/aws.ts';
 import { builtInType } from '../machines/built-in.ts';
@@ -171,7 +172,8 @@ function standardReservation(
 ): number {
   const tiered = (tiers: readonly (readonly [upTo: number, share: number])[]): number =>
     tiers.reduce(
-      (sum, [upTo, share], i) => sum + Math.max(0, Math.min(size, upTo) - (tiers[i - 1]?.[0] ?? 0)) * share,
+      (sum, [upTo, share], i) =>
+        sum + Math.max(0, Math.min(size, upTo) - (i > 0 ? tiers[i - 1][0] : 0)) * share,
       0,
     );
   if (cloud === undefined) return 0;
@@ -186,6 +188,10 @@ function standardReservation(
   return 100 + tiered([[4096, 0.25], [8192, 0.2], [16_384, 0.1], [131_072, 0.06], [Infinity, 0.02]]);
 }
 
+const hasLocalDiskLabel = perObject(({ labels }: ClusterNode) =>
+  labels.keys().some((key) => LOCAL_DISK_LABEL.test(key)),
+);
+
 /** A peer's storage carries over only if it is the root volume, whose size the group sets. */
 function ephemeralStorage(
   { name, cpu, builtIn }: InstanceType,
@@ -198,9 +204,7 @@ function ephemeralStorage(
   const estimates = peers.map((peer) => {
     const seen = amount(peer, STORAGE);
     const peerType = builtInType(peer.instanceType);
-    const isLocal =
-      [...peer.labels.keys()].some((key) => LOCAL_DISK_LABEL.test(key)) ||
-      (peerType ? peerType.localDiskGb > 0 : cloud !== undefined);
+    const isLocal = hasLocalDiskLabel(peer) || (peerType ? peerType.localDiskGb > 0 : cloud !== undefined);
     // AKS and the smaller clouds size the root disk by the instance type.
     const shrinks =
       cloud !== 'aws' && cloud !== 'google' && cpu < Number(peer.capacity.get('cpu') ?? 0n) / 1e9;

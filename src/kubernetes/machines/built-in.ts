@@ -1,4 +1,4 @@
-import { once } from '../../model/values/memoized.ts';
+import { once, perName } from '../../model/values/memoized.ts';
 import { awsTypes } from './aws.ts';
 import { azureTypes } from './azure.ts';
 import { googleCustomType, googleTypes } from './google.ts';
@@ -13,7 +13,7 @@ export function builtInTypes(): MachineType[] {
   return CLOUDS.flatMap((byName) => [...byName().values()]);
 }
 
-export function builtInType(name = ''): MachineType | undefined {
+export const builtInType = perName((name): MachineType | undefined => {
   const key = name.trim().toLowerCase();
   return CLOUDS.find((byName) => byName().has(key))?.().get(key) ?? googleCustomType(key);
-}
+});

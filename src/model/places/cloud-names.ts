@@ -1,6 +1,7 @@
 /** What the names of places and of instance types say about the large clouds. */
 import { CLOUDS, type Cloud } from '../snapshot/bill.ts';
 import { regionOfZone } from '../snapshot/instances.ts';
+import { perName } from '../values/memoized.ts';
 
 export const REGION_CODES: Readonly<Record<Cloud, RegExp>> = {
   aws: /^(af|ap|ca|eu|il|me|mx|sa|us)(-gov)?-((north|south)(east|west)?|east|west|central)-\d$/,
@@ -17,10 +18,10 @@ const CLOUD_WORDS: Readonly<Record<Cloud, readonly string[]>> = {
 };
 
 /** @param name of a region or location, in lower case */
-export function cloudNamedIn(name = ''): Cloud | undefined {
+export const cloudNamedIn = perName((name): Cloud | undefined => {
   const words = name.split(/[^a-z]+/);
   return CLOUDS.find((cloud) => words.some((word) => CLOUD_WORDS[cloud].includes(word)));
-}
+});
 
 export function cloudOfRegion(code = ''): Cloud | undefined {
   return CLOUDS.find((cloud) => REGION_CODES[cloud].test(code));
@@ -30,11 +31,11 @@ export function cloudOfRegion(code = ''): Cloud | undefined {
 export const REGION_IN_ZONE = /^[a-z]{2}(-[a-z]+)+-\d(?=[a-z]$|-)|^[a-z]+-[a-z]+\d+(?=-[a-z]$)/;
 
 /** The large cloud's region that a name in lower case states, also after the cloud's word, as in `aws-eu-west-1a`. */
-export function regionCodeIn(name = ''): string | undefined {
+export const regionCodeIn = perName((name): string | undefined => {
   const [first] = name.split(/[^a-z]/);
   const rest = cloudNamedIn(first) ? name.slice(first.length + 1) : name;
   return [rest, regionOfZone(rest), REGION_IN_ZONE.exec(rest)?.[0]].find(cloudOfRegion);
-}
+});
 
 /** Whether two names in lower case state one region, as `aws-eu-west-1` and `eu-west-1` do. */
 export function isSameRegion(one: string, other: string | undefined): boolean {

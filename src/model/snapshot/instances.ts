@@ -20,10 +20,8 @@ export function labelOf(
   fact: keyof typeof INSTANCE_LABELS,
 ): string | undefined {
   if (fact === 'region' && region) return region.toLowerCase();
-  return INSTANCE_LABELS[fact]
-    .map((key) => labels[key])
-    .find(Boolean)
-    ?.toLowerCase();
+  for (const key of INSTANCE_LABELS[fact]) if (labels[key]) return labels[key].toLowerCase();
+  return undefined;
 }
 
 /** For nodes without a region label: `us-east-1a`, `us-central1-a` and `westeurope-1` name their region. */

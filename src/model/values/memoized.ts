@@ -11,6 +11,25 @@ export function memoized<Key, Value>(compute: (key: Key) => Value): (key: Key) =
   };
 }
 
+/** Names come from requests, so a process keeps only so many, and no long ones. */
+const KEPT_NAMES = { count: 4_096, length: 63 };
+
+/** Computes what a name says once for all callers. `compute` must be pure, and nobody may change its result. */
+export function perName<Value>(compute: (name: string) => Value): (name?: string) => Value {
+  const known = new Map<string, Value>();
+  return (name = '') => {
+    let value = known.get(name);
+    if (value !== undefined || known.has(name)) return value as Value;
+    if (name.length > KEPT_NAMES.length) return compute(name);
+    // A slice would keep the whole text of its request in memory.
+    const copy = [...name].join('');
+    value = compute(copy);
+    if (known.size === KEPT_NAMES.count) known.clear();
+    known.set(copy, value);
+    return value;
+  };
+}
+
 /** Computes a value when it is first needed. */
 export function once<Value>(compute: () => Value): () => Value {
   return memoized<void, Value>(compute);
