@@ -13,7 +13,7 @@ import { nodePorts } from './node-ports.ts';
 import { nodeUnschedulable } from './node-unschedulable.ts';
 import { podAffinity } from './pod-affinity.ts';
 import { podAntiAffinity } from './pod-anti-affinity.ts';
-import { replay } from './replay.ts';
+import { type Replay, replay } from './replay.ts';
 import { taintToleration } from './taint-toleration.ts';
 import { spreadOnArrival } from './topology-spread.ts';
 import { transientCapacity } from './transient-capacity.ts';
@@ -73,11 +73,13 @@ export function wouldFit(snapshot: Snapshot, context: CheckContext): Plan['would
       own?.fit([own.shareOf(indexed.workloads[indexed.findWorkload(workload) as number].requests)]) ?? true
     );
   });
+  let replayed: Replay | undefined;
   for (const rule of RULES) {
-    const slots = [...plan.slots, ...tries.flatMap(thereAndBack)];
-    const replayed = replay(indexed, { slots });
+    replayed ??= replay(indexed, { slots: [...plan.slots, ...tries.flatMap(thereAndBack)] });
     const broken = new Set(rule({ ...context, indexed, replay: replayed }).map(({ slot }) => slot));
-    tries = tries.filter((_, i) => !broken.has(plan.slots.length + 2 * i + 1));
+    const passed = tries.filter((_, i) => !broken.has(plan.slots.length + 2 * i + 1));
+    if (passed.length < tries.length) replayed = undefined;
+    tries = passed;
   }
   const first = new Map(tries.toReversed().map((place) => [place.workload, place]));
   return [...first.values()].sort((a, b) => byName(a.workload, b.workload));
