@@ -198,7 +198,10 @@ export class LatencyConstraints {
     let last = Math.max(slot, this.#limits.held[b] ? this.#lastHeld : 0);
     for (const workload of [a, b])
       for (const entry of this.#changes.get(workload) ?? []) last = Math.max(last, entry.slot);
-    return Array.from({ length: last - slot + 1 }, (_, i) => slot + i);
+    // `Array.from` would take longer than the checks.
+    const slots = [slot];
+    for (let next = slot + 1; next <= last; next++) slots.push(next);
+    return slots;
   }
 
   /** The positions of the replicas of a held workload that do not move in the slot. */
