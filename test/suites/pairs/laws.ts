@@ -1,7 +1,7 @@
 /** What must hold for the plan of any request, judged beside the plans with one setting less. */
 
 import { check } from '../../../client/library.ts';
-import { planReady } from '../../../client/planner/embedded.ts';
+import { planReady, valid } from '../../../client/planner/embedded.ts';
 import { ObjectSet } from '../../../src/kubernetes/objects/object-set.ts';
 import type { InputErrors } from '../../../src/model/input-error.ts';
 import { openedIn } from '../../../src/model/options/openable.ts';
@@ -9,8 +9,10 @@ import type { Plan } from '../../../src/model/plan.ts';
 import { type PlanRequest, readPlanRequest, readUnpriced } from '../../../src/model/read-request.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { ErrorList } from '../../../src/model/values/error-list.ts';
+import { memoized } from '../../../src/model/values/memoized.ts';
 import { withStatedNetwork } from '../../../src/network/stated-network.ts';
-import { toRequest } from '../../../src/planning/request.ts';
+import { toCluster, toRequest } from '../../../src/planning/request.ts';
+import type { Input } from './inputs.ts';
 import { type Request, requestOf } from './requests.ts';
 import type { Outcome, Sample } from './samples.ts';
 
@@ -31,8 +33,19 @@ const IMPLIED = [
   'target',
 ];
 
+/** A snapshot's offers are the same for all requests that list no pools, and take long to build. */
+const withOffers = memoized(({ cluster }: Input): Input['cluster'] =>
+  'snapshot' in cluster
+    ? {
+        snapshot: valid(
+          toCluster({ cluster: valid(readUnpriced(structuredClone(cluster))) }, { isFinal: true }),
+        ).snapshot,
+      }
+    : cluster,
+);
+
 function statedRequest({ input, options, others }: Request): PlanRequest | InputErrors {
-  const given = structuredClone(input.cluster);
+  const given = structuredClone(options.openable ? input.cluster : withOffers(input));
   const settings = structuredClone({ ...others, options, isFinal: true });
   if ('snapshot' in given) {
     const cluster = readUnpriced(given);
@@ -42,7 +55,8 @@ function statedRequest({ input, options, others }: Request): PlanRequest | Input
   cluster.add(given.objects, 'objects');
   const amend = (snapshot: Snapshot) =>
     withStatedNetwork(snapshot, given.network, new ErrorList(), () => undefined);
-  return toRequest({ cluster, amend }, settings);
+  // As in the command, a plan that opens no node does without the offers.
+  return toRequest({ cluster, amend, deferOffers: () => undefined }, settings);
 }
 
 async function solved(request: Request): Promise<Answer> {
