@@ -8,6 +8,7 @@ import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { ruleHas } from '../../../src/model/rules/lookup.ts';
 import { scorePlaces } from '../../../src/model/score-places.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
+import { memoized } from '../../../src/model/values/memoized.ts';
 import type { Rule } from '../../../src/model/violation.ts';
 import { largerSnapshot } from '../../generate/larger-snapshot.ts';
 import { mixedOptions, mixedSnapshot } from '../../generate/mixed-request.ts';
@@ -62,10 +63,10 @@ test('a node is excluded by the rules that a move to it would break, and priced 
     for (const { workload, replica, to, slot, nodes, excluded } of replicas) {
       if (slot !== undefined) seen.moving += 1;
       expect(nodes[0]).toMatchObject({ node: to, score: 100, extenderScore: 10 });
-      const after = (target: string) => {
+      const after = memoized((target: string) => {
         const move: Move = { workload, replica, from: to, to: target, mode: 'recreate' };
         return check({ slots: [...slots, { moves: [move] }] });
-      };
+      });
       const isLost = snapshot.nodes.some(({ name, ready }) => name === to && ready === false);
       const rulesAt = (target: string) => {
         const found = after(target)

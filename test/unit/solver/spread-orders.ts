@@ -1,4 +1,5 @@
 /** Small drains of full clusters, and a brute force for the levels that they must give up. It shares no code with the solver. */
+import { memoized } from '../../../src/model/values/memoized.ts';
 import { random } from '../../generate/random.ts';
 
 const ZONES = ['eu-west-1a', 'eu-west-1b', 'us-east-1a'];
@@ -72,6 +73,7 @@ export function canDrain(order: Order, mayLose: (lost: ReadonlySet<string>) => b
   const used = zones.map((_, n) =>
     workloads.reduce((sum, { cpu, hosts }) => sum + cpu * hosts.filter((h) => h === n).length, 0),
   );
+  const lostAt = workloads.map((_, w) => memoized((_hosts: string) => new Set(lostLevels(order, w, at[w]))));
   const seen = new Set<string>();
   const search = (lost: ReadonlySet<string>): boolean => {
     if (drained.every((node) => used[node] === 0)) return true;
@@ -84,7 +86,8 @@ export function canDrain(order: Order, mayLose: (lost: ReadonlySet<string>) => b
           if (at[w][r] !== from || to === from || drained.includes(to) || used[to] + cpu > CAPACITY)
             return false;
           [at[w][r], used[from], used[to]] = [to, used[from] - cpu, used[to] + cpu];
-          const after = lost.union(new Set(lostLevels(order, w, at[w])));
+          const levels = lostAt[w](at[w].join());
+          const after = levels.isSubsetOf(lost) ? lost : lost.union(levels);
           const isFound = mayLose(after) && search(after);
           [at[w][r], used[from], used[to]] = [from, used[from] + cpu, used[to] - cpu];
           return isFound;

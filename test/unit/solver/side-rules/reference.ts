@@ -41,16 +41,16 @@ function sum(moved: readonly Replica[], weight: ReadonlyMap<number, number>): nu
 function replicasOf(problem: Problem, schedule: Schedule, slots: number): Replica[] {
   const { groups, groupCount, groupNode, groupWorkload } = problem;
   const replicas: Replica[] = [];
+  const rows = Map.groupBy(rowsOf(schedule), ([group]) => group);
+  const times = Array.from({ length: slots + 1 }, (_, t) => t);
   for (let group = 0; group < groups; group++) {
-    const ends = [...rowsOf(schedule)].filter(([g]) => g === group);
+    const ends = rows.get(group) ?? [];
     const targets = ends.flatMap(([, target, slot, count]) =>
       Array.from({ length: count }, () => [target, slot]),
     );
     for (let i = 0; i < groupCount[group]; i++) {
       const [target, slot] = targets[i] ?? [groupNode[group], 0];
-      const at = Array.from({ length: slots + 1 }, (_, t) =>
-        slot > 0 && t >= slot ? target : groupNode[group],
-      );
+      const at = times.map((t) => (slot > 0 && t >= slot ? target : groupNode[group]));
       replicas.push({ workload: groupWorkload[group], at });
     }
   }
