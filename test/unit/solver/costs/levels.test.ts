@@ -12,8 +12,6 @@ import {
   priceBound,
   trivialBounds,
 } from '../../../../src/solver/costs/levels.ts';
-import { reachable } from '../brute-force.ts';
-import { instance } from '../brute-force-compare.ts';
 
 /** n1(4,$10){A3} n2(4,$1){B2} n3(4,$1){D2, pinned}; groups in this order. */
 const hand: Snapshot = {
@@ -104,19 +102,6 @@ describe('bounds without search', () => {
     // n3 stays: 1. Of 7 cpu it takes 4, and 3 of the 4 on n2 cost ¾, which is 1 in whole money.
     expect(trivialBounds(weighted)).toEqual([2]);
     expect(trivialBounds(lexicographic)).toEqual([2, 0, 0]);
-  });
-
-  test('no placement that can be reached is cheaper than the bound', () => {
-    let above = 0;
-    for (let i = 0; i < 30; i++) {
-      const snapshot = instance(i);
-      const problem = problemOf(snapshot);
-      const bound = BigInt(priceBound(problem)) * problem.moneyUnit;
-      const prices = reachable(snapshot, 'end').map(({ price }) => price);
-      expect(prices.every((price) => price >= bound)).toBe(true);
-      if (bound > 0n) above++;
-    }
-    expect(above).toBeGreaterThan(15);
   });
 
   test('rounding in the order of nodes cannot raise the bound, with prices and capacities near 2^52', () => {

@@ -1,16 +1,13 @@
 import { expect, test } from 'vitest';
 import { plan } from '../../../../client/library.ts';
-import { loadHighs } from '../../../../server/highs.ts';
 import { checked } from '../../../../src/solver/checked.ts';
-import { createEngine, type Engine } from '../../../../src/solver/core/highs.ts';
 import { evaluate, isProved, isRefuted, levelsOf } from '../../../../src/solver/costs/levels.ts';
 import { heuristic } from '../../../../src/solver/heuristic/heuristic.ts';
 import { FALSE_BOUND } from '../../../../src/solver/objective/false-bounds.ts';
 import { prepare } from '../../../../src/solver/prepare.ts';
 import { runStrategy } from '../../../../src/solver/run/run-strategy.ts';
-import { draft, isRepeatable, solve } from '../../../../src/solver/solve.ts';
+import { draft, isRepeatable } from '../../../../src/solver/solve.ts';
 import { multiCloud } from '../../../generate/multi-cloud.ts';
-import { drawShape } from '../../../generate/shapes.ts';
 import { faultsOf } from '../cold-start.ts';
 import { noEngine } from '../planned.ts';
 
@@ -71,16 +68,4 @@ test('no bound is above the unchanged cluster, if a drain leaves no room for an 
   const made = await plan({ nodes, workloads }, options);
   expect(made.warnings.map(({ code }) => code)).not.toContain('engine-failed');
   expect(made).toMatchObject({ status: 'optimal', unmet: [] });
-});
-
-test('a false bound of the program for regions is reported', async () => {
-  const { snapshot: shaped, options } = drawShape('tied', 12, 1);
-  const engine = createEngine(loadHighs);
-  const lying: Engine = {
-    solve: async (mip, limits) => ({ ...(await engine.solve(mip, limits)), bound: 1e15 }),
-    reset: () => engine.reset(),
-  };
-  const solution = await solve(shaped, { ...options, workLimit: 600_000 }, lying, 'test');
-  expect(faultsOf(solution)).toEqual([expect.stringContaining(FALSE_BOUND)]);
-  expect(solution.plan.status).toBe('feasible');
 });

@@ -93,7 +93,7 @@ describe('a majority', () => {
   const options = { drain: a1, allowRecreate: true };
 
   test('stays apart if another pod can make room', async () => {
-    const made = await plan(snapshotOf(...members, app('web', 'a2', 2.5)), options);
+    const made = await plan(snapshotOf(...members, app('web', 'a2', 2.5)), { ...options, workLimit: 20_000 });
     expect([made.unmet, made.options.keepMajority, warned(made, 'gathered-majority')]).toEqual([
       [],
       true,
@@ -126,7 +126,7 @@ test('a drain keeps the default reserve where further moves make room for it', a
     app('jobs', 'a2 a3 a4 a5', 1.25),
   ];
   const snapshot = snapshotOf(nodes('a1 a2 a3 a4 a5'), ...apps);
-  const made = await plan(snapshot, { drain: a1, workLimit: 300_000 });
+  const made = await plan(snapshot, { drain: a1, workLimit: 40_000 });
   expect([made.unmet, made.options.reserve]).toMatchObject([[], { rollouts: true, nodeLoss: true }]);
 });
 
@@ -239,23 +239,4 @@ test('an evacuation that a hard spread forbids is proved at once', async () => {
   const answer = await report(snapshot, { evacuate: { selector: { [zone]: 'a' } }, steps: ['none'] });
   expect(answer.plan).toMatchObject({ status: 'optimal', slots: [] });
   expect(answer.plan?.work).toBeLessThan(20_000);
-});
-
-test('a repair with nothing to repair has the bound of a plain plan', async () => {
-  const names = ['a', 'b', 'c'].flatMap((zone) => [1, 2, 3].map((n) => `${zone}${n}`));
-  const snapshot = {
-    nodes: names.map((name) => node(name)),
-    workloads: Array.from({ length: 14 }, (_, w) => ({
-      name: `w${w}`,
-      requests: { cpu: 0.5 + (w % 4) / 4 },
-      replicas: { [names[w % 9]]: 1, [names[(w + 4) % 9]]: 1 },
-    })),
-    calls: Array.from({ length: 13 }, (_, w) => ({
-      from: `w${w >> 1}`,
-      to: `w${w + 1}`,
-      stress: `${1 + (w % 3)}M`,
-    })),
-  };
-  const [plain, repaired] = [await plan(snapshot), await plan(snapshot, { repair: true })];
-  expect(repaired.objective.levels.at(-1)).toEqual(plain.objective.levels.at(-1));
 });

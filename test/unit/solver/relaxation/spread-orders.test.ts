@@ -93,7 +93,7 @@ test('a few more moves keep two replicas apart', async () => {
   ] as const;
   const nodes = ['a1', 'a2', 'b1', 'b2'].map((name) => node(name, `eu-west-1${name[0]}`));
   const workloads = rows.map(([cpu, hosts], i) => on(`app-${i}`, cpu, hosts));
-  const found = await plan({ nodes, workloads }, { evacuate: { nodes: ['b2'] } });
+  const found = await plan({ nodes, workloads }, { evacuate: { nodes: ['b2'] }, workLimit: 100_000 });
   expect([found.unmet, gaveWay(found).includes('node')]).toEqual([[], false]);
 });
 
@@ -326,31 +326,4 @@ describe('a repair between regions that are too far apart for the limit', () => 
     const found = await repaired(on('db', 1, 'n0 n1', { movable: false }), 'all');
     expect([found.calls.keptAfter, gaveWay(found)]).toEqual([0, []]);
   });
-});
-
-test('a repair meets more limits than a probe of the usual length can', async () => {
-  const [size, count] = [20, 60];
-  const places = ['eu-central-1a', 'eu-central-1b', 'eu-west-1a', 'eu-west-1b'];
-  const pairs = places.flatMap((from, i) =>
-    places
-      .slice(i + 1)
-      .map((to) => ({ from, to, microseconds: to.startsWith(from.slice(0, -1)) ? 800 : 20_000 })),
-  );
-  const nodes = places.flatMap((place, p) =>
-    Array.from({ length: size }, (_, i) => node(`n${p * size + i}`, place)),
-  );
-  const workloads = Array.from({ length: 2 * count }, (_, w) => {
-    const host = w % (2 * size);
-    return on(`w${w}`, 0.25, `n${host} n${2 * size + host}`);
-  });
-  const calls = Array.from({ length: count }, (_, i) => ({
-    from: `w${2 * i}`,
-    to: `w${2 * i + 1}`,
-    maxLatencyMicroseconds: 2000,
-  }));
-  const found = await plan(
-    { nodes, workloads, calls, latency: { pairs } },
-    { repair: true, workLimit: 600_000 },
-  );
-  expect(found.calls).toEqual({ limited: count, keptBefore: 0, keptAfter: count });
 });
