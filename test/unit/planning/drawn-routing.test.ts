@@ -4,12 +4,12 @@ import { type Random, random } from '../../generate/random.ts';
 import { harness } from '../client/commands/harness.ts';
 import { app, call, dumpOf, HINTS, machines, SAME_ZONE, service } from './routed-clusters.ts';
 
-const { file, restow } = harness(['--work-limit', '30000']);
+const { file, restow } = harness(['--work-limit', '6000']);
 const CLUSTERS = process.env['RESTOW_LONG'] ? 30 : 6;
 const NAMES = ['edge', 'web', 'api', 'db'];
 const AMBIENT = { annotations: { 'ambient.istio.io/redirection': 'enabled' } };
 const GOALS = [
-  ['--saving-curve', '--reserve', 'none', '--work-limit', '30000'],
+  ['--saving-curve', '--reserve', 'none', '--work-limit', '6000'],
   ['--local-routing'],
   ['--drain', 'c1'],
   ['--repair', '--catalog'],

@@ -14,7 +14,7 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { balancerNeed } from '../../../src/planning/unprotected.ts';
 import { planCommand } from '../client/plan-command.ts';
 import { list, node } from '../kubernetes/objects.ts';
-import { prepared } from './advised.ts';
+import { NO_OFFERS, prepared } from './advised.ts';
 import {
   app,
   heldIn,
@@ -57,7 +57,7 @@ test.each(Object.entries(PROMISED_ROOM))(
   },
 );
 
-const snapshotOf = (...objects: Parameters<typeof list>) => prepared(list(...objects)).snapshot;
+const snapshotOf = (...objects: Parameters<typeof list>) => prepared(list(...objects), NO_OFFERS).snapshot;
 
 test("a lost node's pod does not keep its own replacement out of its zone", async () => {
   const terms = [{ topologyKey: ZONE, labelSelector: { matchLabels: { app: 'web' } } }];

@@ -98,7 +98,9 @@ describe("where a saving would leave one replica in its callers' zone", () => {
 
   test('nothing moves, and the explanation names the rule', async () => {
     expect((await plan(dump)).slots).toEqual([]);
-    expect((await restow('plan', dump, '--explain')).text).toContain('local routing must stay evenly loaded');
+    expect((await restow('plan', dump, '--explain', '--work-limit', '30000')).text).toContain(
+      'local routing must stay evenly loaded',
+    );
   });
 
   test('--allow-overload takes the saving, and names the load', async () => {

@@ -26,7 +26,7 @@ const cluster = (...more: Workload[]): Snapshot => ({
   workloads: [running('web', 1, 'a1 a2 b1 b2 c1 c2'), running('api', 1, 'a1 b1'), ...more],
 });
 /** No bound counts the pending pod, so the default limit would go on searching. */
-const SHORT = { workLimit: 100_000 };
+const SHORT = { workLimit: 10_000 };
 const ZONE_LOSS = { ...SHORT, reserve: { zoneLoss: true } } satisfies Options;
 const paidNodes = ({ bill }: Plan): number => Math.round(Number(bill.after) / 0.2);
 const causes = ({ warnings }: Plan): string[] => warnings.map(({ code, cause }) => cause ?? code);

@@ -4,6 +4,7 @@ import { removableNow } from '../../../src/later-checks/removals.ts';
 import { withStatedPrices } from '../../../src/prices/keep-stated.ts';
 import { apps, aws, azure, google, hetzner } from '../kubernetes/clouds.ts';
 import { list } from '../kubernetes/objects.ts';
+import { reported } from './advised.ts';
 
 type Json = Record<string, unknown>;
 
@@ -30,8 +31,8 @@ test.each([
   ['Google Cloud', google, silent(google('off'), 'Suspended')],
 ])('a stopped machine at %s costs nothing, stays, and has not failed', async (_, cloud, stopped) => {
   const running = [...cloud('a b'), ...apps('a b', '3')];
-  const alone = await report(list(running), QUICK);
-  const found = await report(list(running, stopped), QUICK);
+  const alone = await reported(list(running), QUICK);
+  const found = await reported(list(running, stopped), QUICK);
   expect([found.monthlySaving, found.nodesToRemove, found.plan.bill.whole]).toEqual([
     '0',
     [],
@@ -89,20 +90,20 @@ test.each([
     pods,
   );
   const pools = [{ name: 'main', selector: GROUP, minimum: 3 }];
-  expect((await report(objects, { ...QUICK, pools })).nodesToRemove).toEqual([]);
+  expect((await reported(objects, { ...QUICK, pools })).nodesToRemove).toEqual([]);
   expect(
-    (await report(objects, { ...QUICK, pools: [{ ...pools[0], minimum: 2 }] })).nodesToRemove,
+    (await reported(objects, { ...QUICK, pools: [{ ...pools[0], minimum: 2 }] })).nodesToRemove,
   ).toHaveLength(1);
 });
 
 test('pods that are still bound to a stopped machine keep their room', async () => {
   const objects = list(aws('a b'), apps('a', '3'), silent(aws('off', SHUT_DOWN)), apps('off', '3'));
-  const { nodesToRemove, risks } = await report(objects, QUICK);
+  const { nodesToRemove, risks } = await reported(objects, QUICK);
   expect([nodesToRemove, risks.some(({ code }) => code === 'node-not-ready')]).toEqual([[], true]);
 });
 
 test('a stopped machine at Azure is said to be free only once deallocated', async () => {
-  const { nodes } = await report(list(azure('a'), apps('a'), silent(azure('off', SHUT_DOWN))), QUICK);
+  const { nodes } = await reported(list(azure('a'), apps('a'), silent(azure('off', SHUT_DOWN))), QUICK);
   expect(nodes.find(({ name }) => name === 'off')?.reason).toMatch(/free only once deallocated/);
 });
 

@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { formatJson } from '../../../scripts/examples/format.ts';
 import { EXAMPLES, readExample } from '../../../scripts/examples/read.ts';
 import { committedPlan } from '../../../scripts/examples/solve.ts';
@@ -20,13 +20,19 @@ test('the committed solver version is the one of the committed files', () => {
 
 describe('the solver version', () => {
   let copy: string;
-  beforeEach(() => {
+  beforeAll(() => {
     copy = mkdtempSync(join(tmpdir(), 'restow-version-'));
-    for (const part of ['package.json', 'src', 'node_modules/highs/build/highs.wasm']) {
-      cpSync(join(repository, part), join(copy, part), { recursive: true });
-    }
+    for (const part of [
+      'package.json',
+      'src/model/snapshot.ts',
+      'src/solver/version.ts',
+      'src/solver/ilp/model.ts',
+      'src/api/plans/plans.ts',
+      'node_modules/highs/build/highs.wasm',
+    ])
+      cpSync(join(repository, part), join(copy, part));
   });
-  afterEach(() => rmSync(copy, { recursive: true }));
+  afterAll(() => rmSync(copy, { recursive: true }));
 
   test.each(['src/model/snapshot.ts', 'src/solver/ilp/new.ts', 'node_modules/highs/build/highs.wasm'])(
     'changes with %s',

@@ -5,6 +5,7 @@ import { anonymized } from '../../../../client/planner/pseudonyms/snapshot.ts';
 import { prune } from '../../../../src/kubernetes/input/prune.ts';
 import { ErrorList } from '../../../../src/model/values/error-list.ts';
 import { prepareCluster } from '../../../../src/planning/prepare.ts';
+import { reported } from '../../planning/advised.ts';
 import { machine, nodePool, POOL } from '../machines.ts';
 import { converted, deployment, list, pod, reasonsOf, warningsOf } from '../objects.ts';
 import {
@@ -29,13 +30,13 @@ import {
 type Json = Record<string, unknown>;
 
 const FOUR = 'n1 n2 n3 n4';
-const QUICK = { workLimit: 100_000, steps: [] };
+const QUICK = { workLimit: 10_000, steps: [] };
 const CLAIMING: Form[] = ['template', 'extended'];
 const KARPENTER = { labels: { [POOL]: 'main' } };
 
 const dump = (...objects: (Json | Json[])[]) => list(deviceClass(), ...objects);
 const savingOf = async (objects: unknown, options = {}) =>
-  Math.round(Number((await report(objects as Json, { ...QUICK, ...options })).monthlySaving));
+  Math.round(Number((await reported(objects, { ...QUICK, ...options })).monthlySaving));
 /** The devices that each node offers in the snapshot. */
 const offers = (objects: unknown) =>
   Object.fromEntries(
@@ -97,8 +98,8 @@ test('new nodes offer no devices', async () => {
 
 describe('the kind of a device', () => {
   const drained = async (...objects: Json[][]) =>
-    (await report(dump(...objects), { ...QUICK, drain: { nodes: ['n1'] } })).plan.slots.flatMap(({ moves }) =>
-      moves.map(({ to }) => to),
+    (await reported(dump(...objects), { ...QUICK, drain: { nodes: ['n1'] } })).plan.slots.flatMap(
+      ({ moves }) => moves.map(({ to }) => to),
     );
   const newer = gpuNodes('n2', { cards: cards(4, { version: '590.44.1' }) });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { report } from '../../../../client/library.ts';
 import { screenAdvice, screenTop } from '../../../../client/terminal/first-screen.ts';
 import { prune } from '../../../../src/kubernetes/input/prune.ts';
+import { reported } from '../../planning/advised.ts';
 import { machine, nodePool, POOL } from '../machines.ts';
 import { converted, list, reasonsOf } from '../objects.ts';
 import {
@@ -19,7 +19,7 @@ import {
 
 const FOUR = 'n1 n2 n3 n4';
 const dump = (...objects) => list([deviceClass(), ...objects.flat(2)].map(prune));
-const reportOn = (objects, options = {}) => report(objects, { workLimit: 100_000, steps: [], ...options });
+const reportOn = (objects, options = {}) => reported(objects, { workLimit: 10_000, ...options });
 const screenOf = (found) =>
   [...screenTop(found, 500).map(({ text }) => text), ...screenAdvice(found, 500).flat()].join('\n');
 const tainted = (effect) => ({ more: { taints: [{ key: 'gpu.nvidia.com/xid', effect }] } });

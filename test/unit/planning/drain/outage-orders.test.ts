@@ -100,7 +100,11 @@ describe('a drain under a reserve for outages', () => {
 
   test('drops only the level that it cannot keep', async () => {
     const snapshot = cluster(3, 1, ['eu-west-1a', 'eu-west-1b', 'us-east-1a']);
-    const made = await plan(snapshot, { reserve: { ...reserve, regionLoss: true }, ...drainOf('c1') });
+    const made = await plan(snapshot, {
+      reserve: { ...reserve, regionLoss: true },
+      ...drainOf('c1'),
+      workLimit: 20_000,
+    });
     expect([made.options.reserve, nodesToRemove(made)]).toEqual([reserve, ['c1']]);
   });
 

@@ -112,7 +112,9 @@ describe('a reserve for outages', () => {
       labelSelector: { matchLabels: labels },
     };
     snapshot.workloads = [{ ...snapshot.workloads[0], labels, topologySpreadConstraints: [spread] }];
-    expect(leastRoom(snapshot, await plan(snapshot, zoneLoss))).toBeGreaterThanOrEqual(12);
+    const made = await plan(snapshot, { ...zoneLoss, workLimit: 40_000 });
+    expect(leastRoom(snapshot, made)).toBeGreaterThanOrEqual(12);
+    expect(nodesToRemove(made)).not.toEqual([]);
   });
 
   test('removes no node outside a place whose loss lacks room today', async () => {

@@ -46,7 +46,7 @@ const book = (text: string) => parsePrices(text, () => undefined);
 
 /** The price of n1 and what was said about it, or the error. */
 function priced(sources: Sources): { price?: number; said: string } {
-  const answer = toCluster(sources, {});
+  const answer = toCluster({ ...sources, deferOffers: () => undefined }, {});
   if ('errors' in answer) return { said: answer.errors[0].message };
   const { nodes, warnings = [] } = answer.snapshot;
   const said = warnings.flatMap(({ message }) => (message.startsWith('prices: ') ? message : [])).join();

@@ -23,10 +23,11 @@ const cluster = (...more) =>
     ...more,
   );
 const OPTIONS = { workLimit: 30_000 };
+const BRIEF = { workLimit: 5_000 };
 
-async function screenOf(objects) {
+async function screenOf(objects, options = OPTIONS) {
   const { snapshot } = toSnapshot(objects, { estimatePrices: true });
-  const request = readBaseRequest({ snapshot, options: OPTIONS });
+  const request = readBaseRequest({ snapshot, options });
   const first = { request, plan: await embedded.plan(request) };
   const asked = [];
   const report = await shortReport(first, reportOn(first), (each) => {
@@ -48,12 +49,12 @@ test('the remedy for a pending pod takes one of the three', async () => {
   const waiting = ['3', '3500m', '3500m', '3500m', '3500m', '3500m'].map((cpu, i) =>
     pod(`large-${i}`, undefined, { ...asking(cpu), status: { phase: 'Pending' } }),
   );
-  const { asked } = await screenOf(cluster(waiting));
+  const { asked } = await screenOf(cluster(waiting), BRIEF);
   expect(asked.map(({ makeRoom = false }) => makeRoom)).toEqual([true, false, false]);
 });
 
 test('the Markdown begins with the bill and the room, and lists only the steps that save', async () => {
-  const report = await wholeReport(cluster(), OPTIONS);
+  const report = await wholeReport(cluster(), BRIEF);
   const [, first, ...rest] = markdownReport(report).split('\n\n');
   expect(first).toMatch(
     /^The bill is [\d,.]+ → [\d,.]+ USD a month, without traffic\. .*room to lose any zone/,

@@ -14,7 +14,8 @@ const nodes = hosts.map((name) =>
 );
 const cluster = (cpu, ...more) =>
   file(list(nodes, deployment('web', hosts, asking(cpu)), deployment('api', hosts, asking(cpu)), ...more));
-const NO_STEPS = ['--steps', 'none'];
+const SHORT = ['--work-limit', '20000'];
+const NO_STEPS = ['--steps', 'none', ...SHORT];
 
 test.each([
   [[], "Why 8 nodes stay: the pods fill 5, and the room for a zone's loss keeps 3 more"],
@@ -37,8 +38,8 @@ test('where pins keep more nodes than the pods and the reserve need, the line na
 
 test('the line is on the screen of a saved plan, and a report adds the price of the room', async () => {
   const dump = cluster('780m');
-  expect((await restow('plan', dump, '--out', file({}))).text).toContain('Why 8 nodes stay');
-  const { facts } = await report(dump, '--steps', 'zone-room');
+  expect((await restow('plan', dump, ...SHORT, '--out', file({}))).text).toContain('Why 8 nodes stay');
+  const { facts } = await report(dump, ...SHORT, '--steps', 'zone-room');
   expect(facts.join(' ')).toContain('keeps 3 more. That room costs 280 USD a month; --reserve no-zone-loss');
 });
 
@@ -47,7 +48,7 @@ test("while a zone's room is short, the screen names flags that rent it", async 
   const [, flags] = /To rent the room for a zone's loss, add ([^.]+)\./.exec(
     (await restow('plan', dump, ...NO_STEPS)).text,
   );
-  const rented = await report(dump, ...NO_STEPS, '--work-limit', '50000', ...flags.split(' '));
+  const rented = await report(dump, ...NO_STEPS, ...flags.split(' '));
   expect(rented.resilience.outages[0]).toMatchObject({ level: 'zone', after: [] });
 });
 

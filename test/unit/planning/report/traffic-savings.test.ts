@@ -277,7 +277,7 @@ describe('local routing', () => {
     );
     const tight = file(dumpOf(machines('a1 a2 b1 b2'), anchors('b2'), full, ...objects));
     expect(movesOf(await plan(tight, ...CALLS, '--pack'))).toEqual([]);
-    const cheap = await plan(tight, ...network(call('web', 'api', '1M')), '--pack');
+    const cheap = await plan(tight, ...network(call('web', 'api', '1M')), '--pack', '--work-limit', '30000');
     expect([nodesToRemove(cheap), trafficOf(cheap)]).toEqual([['a2'], [50, 63]]);
   });
 

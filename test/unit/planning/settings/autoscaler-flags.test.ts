@@ -41,7 +41,10 @@ test.each([
   ],
   ['no autoscaler', [], 3, false],
 ])('nodes that go with %s', async (_, objects, count, isUnknown) => {
-  const { removed, snapshot } = await advised(list(nodes, apps, objects), { reserve: 'none' });
+  const { removed, snapshot } = await advised(list(nodes, apps, objects), {
+    reserve: 'none',
+    workLimit: 20_000,
+  });
   expect(removed).toHaveLength(count);
   expect(JSON.stringify(snapshot.warnings ?? []).includes('minimums are unknown')).toBe(isUnknown);
 });

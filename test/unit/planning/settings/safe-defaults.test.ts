@@ -13,7 +13,7 @@ import { deployment, list } from '../../kubernetes/objects.ts';
 
 type Node = Snapshot['nodes'][number];
 
-const QUICK = { workLimit: 200_000 };
+const QUICK = { workLimit: 20_000 };
 const UNRESERVED = { ...QUICK, reserve: 'none' } as const;
 const node = (
   name: string,
@@ -363,7 +363,7 @@ describe('waiting replicas', () => {
       for (let seed = 1; seed <= 8; seed++) {
         const snapshot = pairsInClouds(seed);
         const today = await plan(snapshot, { keepRoom: true, maxMoves: 0 });
-        const result = await plan(snapshot, { keepRoom: true, strategy, workLimit: 50_000 });
+        const result = await plan(snapshot, { keepRoom: true, strategy, workLimit: 20_000 });
         const after = Map.groupBy(result.room?.places ?? [], ({ workload }) => workload);
         expect(
           today.room?.places.filter(({ workload }) => !after.get(workload)?.pop()) ?? [],

@@ -223,10 +223,12 @@ test.each<Options>([
   await expect(planOf(SKEW, rival)).rejects.toThrow('cannot be combined with "rebalance"');
 });
 
+const SAVING = { rebalance: false, workLimit: 20_000 };
+
 test('a saving with keepZoneBalance keeps the zones even', async () => {
   const snapshot = cluster('a1 a2 b1 b2 c1 c2', appOn('web', 'a1 a2 b1 c1'), appOn('api', 'a2 b2 c2'));
-  const free = await planOf(snapshot, { rebalance: false });
-  const kept = await planOf(snapshot, { rebalance: false, keepZoneBalance: true });
+  const free = await planOf(snapshot, SAVING);
+  const kept = await planOf(snapshot, { ...SAVING, keepZoneBalance: true });
   expect([free, kept].map((plan) => [nodesToRemove(plan).length, unevenIn(plan.placement).skewed])).toEqual([
     [4, 2],
     [3, 0],
@@ -243,7 +245,7 @@ test('plans pass the checker beside every other feature', async () => {
     // A few drawn requests contradict themselves.
     if ('errors' in readPlanRequest({ snapshot, options })) continue;
     const { drain, evacuate, repair, makeRoom, ...others } = options;
-    const plan = await planOf(snapshot, { ...others, workLimit: 100_000 });
+    const plan = await planOf(snapshot, { ...others, workLimit: 15_000 });
     expect([nodesToRemove(plan), plan.opened], `seed ${seed}`).toEqual([[], undefined]);
   }
 });

@@ -166,12 +166,12 @@ const LARGE: Snapshot = {
 test.each([{ drain: { nodes: ['a'] } }, { repair: true }])(
   "a saving beside %j takes no pending pod's place",
   async (goal) => {
-    const plan = await planOf(LARGE, { ...KEEP, ...goal }, engine);
+    const plan = await planOf(LARGE, { ...KEEP, ...goal, workLimit: 20_000 }, engine);
     expect([plan.room?.unplaced, plan.slots.flatMap(({ emptied }) => emptied)]).toEqual([[], ['a']]);
   },
 );
 
 test("a drain that needs a pending pod's place takes it, and empties no further node", async () => {
-  const plan = await planOf(LARGE, { ...KEEP, drain: { nodes: ['b', 'c'] } }, engine);
+  const plan = await planOf(LARGE, { ...KEEP, drain: { nodes: ['b', 'c'] }, workLimit: 20_000 }, engine);
   expect([plan.room?.places, plan.slots.flatMap(({ emptied }) => emptied).sort()]).toEqual([[], ['b', 'c']]);
 });

@@ -145,7 +145,9 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
       return Math.min(...nodes.filter(fits).map((node) => least([...chosen, node])));
     };
     const calls = links.map(({ to, limit }, i) => call(`s${i + 1}`, `s${to}`, limit));
-    expect(await plan({ nodes, latency, workloads, calls }, { makeRoom: true })).toMatchObject({
+    expect(
+      await plan({ nodes, latency, workloads, calls }, { makeRoom: true, workLimit: 15_000 }),
+    ).toMatchObject({
       cost: { after: String(least([nodes[0]])) },
       room: { unplaced: [] },
     });

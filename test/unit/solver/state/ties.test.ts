@@ -108,7 +108,7 @@ test.each<[number, Options]>([
 });
 
 test('with keepLatency, no call comes to cross regions', async () => {
-  const { network, cost, binding } = await plan(regions(18, 2), { keepLatency: true, workLimit: 300_000 });
+  const { network, cost, binding } = await plan(regions(18, 2), { keepLatency: true, workLimit: 60_000 });
   expect(network?.crossRegionPercent).toEqual({ before: 0, after: 0 });
   expect(Number(cost.savedPercent)).toBeGreaterThan(25);
   expect(binding).toContain('keepLatency');
