@@ -7,6 +7,11 @@ type Json = Record<string, unknown>;
 export const SAME_ZONE = { trafficDistribution: 'PreferSameZone' };
 export const HINTS = { 'service.kubernetes.io/topology-mode': 'Auto' };
 
+/** As a price list, it takes the place of the built-in types, whose offers take long to build. */
+export const ONE_TYPE = {
+  prices: [{ instanceType: 'm5.xlarge', cpu: 4, memory: '16Gi', pricePerHour: 0.192 }],
+};
+
 export function machines(names: string, labels: Json = {}, kubeletVersion = 'v1.34.1'): Json[] {
   const status = { conditions: [{ type: 'Ready', status: 'True' }], nodeInfo: { kubeletVersion } };
   return names.split(' ').map((name) => {

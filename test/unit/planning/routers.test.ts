@@ -10,22 +10,19 @@ import {
   HINTS,
   machines,
   monthly,
+  ONE_TYPE,
   SAME_ZONE,
   service,
 } from './routed-clusters.ts';
 
 type Json = Record<string, unknown>;
 
-/** A list with sizes takes the place of the built-in types, whose offers take long to build. */
-const ONE_TYPE = harness().file({
-  prices: [{ instanceType: 'm5.xlarge', cpu: 4, memory: '16Gi', pricePerHour: 0.192 }],
-});
 const { file, restow, plan, report } = harness([
   ...NO_RESERVE,
   '--steps',
   'local-routing',
   '--prices',
-  ONE_TYPE,
+  harness().file(ONE_TYPE),
 ]);
 const THREE = 'a1 b1 c1';
 const network = (...calls: object[]): string[] => ['--network', file({ calls })];

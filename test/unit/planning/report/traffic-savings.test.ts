@@ -18,12 +18,13 @@ import {
   HINTS,
   machines,
   monthly,
+  ONE_TYPE,
   SAME_ZONE,
   service,
 } from '../routed-clusters.ts';
 
 const { file, restow, plan } = harness(NO_RESERVE);
-const { report } = harness([...NO_RESERVE, '--steps', 'local-routing']);
+const { report } = harness([...NO_RESERVE, '--steps', 'local-routing', '--prices', file(ONE_TYPE)]);
 const THREE = 'a1 b1 c1';
 const SIX = 'a1 a2 b1 b2 c1 c2';
 const network = (...calls: object[]): string[] => ['--network', file({ calls })];

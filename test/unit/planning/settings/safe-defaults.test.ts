@@ -10,6 +10,7 @@ import { random } from '../../../generate/random.ts';
 import { anchors, apps, aws, google, hetzner, REGION } from '../../kubernetes/clouds.ts';
 import { nodePool, POOL, requesting, ZONE } from '../../kubernetes/machines.ts';
 import { deployment, list } from '../../kubernetes/objects.ts';
+import { NO_OFFERS, prepared, reported } from '../advised.ts';
 
 type Node = Snapshot['nodes'][number];
 
@@ -200,6 +201,7 @@ describe('a cluster in two regions', () => {
   const nodePrices = { a1: 2, a2: 2, g1: 1, g2: 1 };
   const settings = { nodePrices, estimatePrices: true };
   const dump = list(aws('a1 a2'), google('g1 g2'), apps('a1 a2 g1 g2', '500m'));
+  const snapshotOf = (objects: unknown) => prepared(objects, { ...settings, ...NO_OFFERS }).snapshot;
   const crossings = (result: Plan) => movesOf(result).filter(({ from, to }) => from[0] !== to[0]);
 
   test('keeps each workload in its region, and offers the rest as the first step', async () => {
@@ -236,7 +238,7 @@ describe('a cluster in two regions', () => {
   });
 
   test('counts the room of all regions for the reserve', async () => {
-    const result = await plan(toSnapshot(dump, settings), QUICK);
+    const result = await plan(snapshotOf(dump), QUICK);
     expect([result.options.reserve?.nodeLoss, result.bill.whole.saved]).toEqual([true, '3']);
   });
 
@@ -257,13 +259,13 @@ describe('a cluster in two regions', () => {
       anchors('a2 g1'),
       deployment('web', ['a1'], requesting({ cpu: '1' }, spec)),
     );
-    const result = await plan(toSnapshot(objects, settings), UNRESERVED);
+    const result = await plan(snapshotOf(objects), UNRESERVED);
     expect(movesOf(result)).toMatchObject([{ from: 'a1', to: 'a2' }]);
   });
 
   test('has no border outside the large clouds', async () => {
     const objects = list(hetzner('a1'), hetzner('g1', { region: 'nbg1' }), apps('a1 g1'));
-    expect(nodesToRemove(await plan(toSnapshot(objects, settings), UNRESERVED))).toEqual(['a1']);
+    expect(nodesToRemove(await plan(snapshotOf(objects), UNRESERVED))).toEqual(['a1']);
   });
 
   test.each([
@@ -271,7 +273,7 @@ describe('a cluster in two regions', () => {
     ['ClusterIP', 0],
   ])('with a Service of the type %s keeps %i worker in the dear region', async (type, workers) => {
     const objects = list(aws('a1 a2'), google('g1 g2'), deployment('web', ['a1', 'a2', 'g1']), service(type));
-    const result = await plan(toSnapshot(objects, settings), { ...UNRESERVED, keepSpread: false });
+    const result = await plan(snapshotOf(objects), { ...UNRESERVED, keepSpread: false });
     expect(2 - nodesToRemove(result).filter((name) => name.startsWith('a')).length).toBe(workers);
   });
 });
@@ -387,7 +389,7 @@ describe('waiting replicas', () => {
 describe('an idle pool with a taint', () => {
   const spec = { taints: [{ key: 'dedicated', value: 'ci', effect: 'NoSchedule' }] };
   const reportOn = (pool: Record<string, unknown>[], ...others: Record<string, unknown>[]) =>
-    report(list(aws('a'), apps('a'), pool, others), { ...UNRESERVED, steps: [] });
+    reported(list(aws('a'), apps('a'), pool, others), UNRESERVED);
 
   test('keeps one node, and is a blocker', async () => {
     const { nodesToRemove: removed, blockers } = await reportOn(aws('ci-1 ci-2', { spec }));
@@ -441,7 +443,7 @@ describe('what a plan states', () => {
     ];
     const served = ['a', 'b'].flatMap((host) => deployment(host, [host], { spec: { containers } }));
     const headlineOf = async (workloads: Record<string, unknown>[]) =>
-      (await report(list(aws('a b'), workloads), { ...UNRESERVED, steps: [] })).headline;
+      (await reported(list(aws('a b'), workloads), UNRESERVED)).headline;
     expect(await headlineOf(served)).toMatch(/1 move, new pods start first$/);
     expect(await headlineOf(apps('a b'))).toMatch(/1 move, no downtime$/);
   });

@@ -40,6 +40,8 @@ function manifest(name: string, replicas: number | undefined, spec: object, kind
   };
 }
 
+const reader = requestReader({ strict: 'none' });
+
 async function ask(manifests: object[] | string, options = {}, cluster = CLUSTER, query = '') {
   const form = new FormData();
   form.set('dump', JSON.stringify(list(cluster)));
@@ -53,7 +55,7 @@ async function ask(manifests: object[] | string, options = {}, cluster = CLUSTER
   const context = new Context(
     new Request(`http://localhost?addNamespace=shop${query}`, { method: 'POST', body: form }),
   );
-  const { request: valid, stated } = await requestReader({ strict: 'none' }).read(context, {} as never);
+  const { request: valid, stated } = await reader.read(context, {} as never);
   const request = { snapshot: valid.snapshot, options: stated };
   return createReport(request, (each) => embedded.plan(each));
 }

@@ -1,6 +1,7 @@
 /** Holds plans and bounds against a meter of its own, which bills each byte to its sender. */
 import { expect, test } from 'vitest';
 import { loadHighs } from '../../../../server/highs.ts';
+import { memoized } from '../../../../src/model/values/memoized.ts';
 import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { lopsidedRequest } from '../../../generate/lopsided-calls.ts';
@@ -68,6 +69,8 @@ function optimum(snapshot) {
   return Math.min(...values);
 }
 
+const optimumOf = memoized((seed: number) => optimum(lopsidedRequest(seed).snapshot));
+
 test.each([{}, { strategy: 'ilp' }, { workLimit: 20_000 }])(
   'with %j, a plan has the bill of the meter, and no bound above brute force',
   { timeout: 3_600_000 },
@@ -82,7 +85,7 @@ test.each([{}, { strategy: 'ilp' }, { workLimit: 20_000 }])(
         ),
       );
       const [{ value, bound }] = plan.objective.levels;
-      const best = optimum(snapshot);
+      const best = optimumOf(seed);
       expect(rejected, `seed ${seed}`).toEqual([]);
       expect(Number(plan.bill.after), `seed ${seed}`).toBeCloseTo(invoice(snapshot, pods), 7);
       expect(Number(bound), `seed ${seed}`).toBeLessThanOrEqual(best + 1e-8);

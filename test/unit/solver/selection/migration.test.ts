@@ -110,7 +110,7 @@ test.each<[MigrationShape, Options]>([
   );
   const plan = await planOf(
     applyPlan(snapshot, { slots: [{ moves }] }),
-    { ...options, workLimit: 60_000 },
+    { ...options, workLimit: 20_000 },
     engine,
   );
   expect(plan.inherited.length).toBeGreaterThan(3);

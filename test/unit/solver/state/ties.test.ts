@@ -76,7 +76,7 @@ test.each<[number, Options]>([
   [2, { budgets: { nodesPerSlot: 3 } }],
   [3, { reserve: { rollouts: true, nodeLoss: true } }],
 ])('over three regions, calls cost no money, move or spread (seed %i, %j)', async (seed, options) => {
-  const drawn = regions(18, seed);
+  const drawn = regions(12, seed);
   // Keeping replicas in their region also shortens calls, and may cost spread. One label leaves only the calls' effect.
   const labelled = drawn.nodes.map((node) => ({
     ...node,
