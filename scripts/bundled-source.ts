@@ -69,6 +69,8 @@ export function bundledSource(): Plugin {
   let built: ReturnType<typeof bundle> | undefined;
   return {
     name: 'bundled-source',
+    // A global setup runs in Node, and has an environment of its own.
+    applyToEnvironment: ({ name }) => name === 'ssr',
     enforce: 'pre',
     async load(id) {
       if (!modules.has(id)) return;
