@@ -8,7 +8,7 @@ const TRACE = `import { registerHooks } from 'node:module';
 registerHooks({ load: (url, context, next) => (console.log(url), next(url, context)) });`;
 
 test('planning a file loads no Kubernetes client', () => {
-  const plan = ['plan', 'examples/cluster/objects.json', '--strategy', 'heuristic', '--steps', 'none'];
+  const plan = ['plan', 'examples/gpu/dump.json', '--strategy', 'heuristic', '--steps', 'none'];
   const argv = [
     '--import',
     `data:text/javascript,${encodeURIComponent(TRACE)}`,
