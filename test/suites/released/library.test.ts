@@ -87,9 +87,9 @@ test.each(releasesFrom('0.5'))(
     });
     expect(check(shop, saved).violations).toEqual([]);
     expect(
-      // Releases up to 0.15 counted traffic without prices as free.
+      // Releases up to 0.15 counted traffic without prices as free. The plan opens no node, so it needs no offers.
       await plan(
-        { trafficPrices: [], ...shop },
+        { trafficPrices: [], alternatives: { offers: [] }, ...shop },
         {
           ...saved.rules.options,
           holdLocations: saved.options.holdLocations,

@@ -89,9 +89,10 @@ test.each([
 });
 
 test('no answer names a stand-in node', async () => {
-  const requests = Array.from({ length: 150 }, (_, seed) =>
-    readPlanRequest(allFeatures(seed, 'tiny')),
-  ).flatMap((request) => ('snapshot' in request && request.snapshot.externals ? request : []));
+  const requests = Array.from({ length: 150 }, (_, seed) => allFeatures(seed, 'tiny'))
+    .filter(({ snapshot }) => snapshot.externals)
+    .map((drawn) => readPlanRequest(drawn))
+    .filter((request) => 'snapshot' in request);
   expect(requests.length).toBeGreaterThan(5);
   for (const { snapshot, options } of requests) {
     const found = await report(snapshot, { ...options, steps: [], workLimit: 10_000 });

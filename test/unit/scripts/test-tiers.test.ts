@@ -11,14 +11,22 @@ afterEach(() => vi.unstubAllEnvs());
 function started(...args) {
   const folder = mkdtempSync(join(tmpdir(), 'restow-tiers-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const npm = join(folder, 'npm.cjs');
+  const npm = join(folder, 'npm.sh');
   writeFileSync(
     npm,
-    `console.log('[' + process.env.RESTOW_TIER + ']', ...process.argv.slice(4).filter((word) => word !== '--'));
-     console.log('1 passed, 0 failed');`,
+    `shift 2
+     line="[\${RESTOW_TIER-undefined}]"
+     for word; do [ "$word" = -- ] || line="$line $word"; done
+     echo "$line"
+     echo '1 passed, 0 failed'`,
   );
   const env = { ...process.env, npm_execpath: npm };
-  return execFileSync(process.execPath, ['scripts/test-all.ts', ...args], { env, encoding: 'utf8' })
+  // A shell starts far quicker than Node.
+  const byShell = ['--import', 'data:text/javascript,process.execPath="sh"'];
+  return execFileSync(process.execPath, [...byShell, 'scripts/test-all.ts', ...args], {
+    env,
+    encoding: 'utf8',
+  })
     .split('\n')
     .filter((line) => line.startsWith('['));
 }

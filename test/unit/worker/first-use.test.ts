@@ -4,7 +4,9 @@ import { asForm, asJson, dump, JSON_TYPE, json, ROUTES, type Sent, send } from '
 
 const explained = async (sent: Sent) => (await json(send('POST', 'explanations', sent))).plan;
 
-describe.each(Object.entries({ ...ROUTES, explanations: explained }))('%s', (_, planOf) => {
+describe.each(Object.entries({ ...ROUTES, explanations: explained }))('%s', (_, route) => {
+  const planOf = (sent: Sent) => route({ ...sent, query: `workLimit=20000&${sent.query}` });
+
   test('computed numbers give the plan of the rounded ones', async () => {
     const { questionDigest, slots } = await planOf(asJson(rounded));
     expect(slots).not.toEqual([]);

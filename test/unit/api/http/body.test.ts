@@ -102,8 +102,8 @@ describe('a body sent as gzip', () => {
   });
 
   test('is refused where it inflates to more, however small it is', async () => {
-    const bomb = gzip(new Uint8Array(20 * MAX_BODY_BYTES));
-    expect(bomb.length).toBeLessThan(200_000);
+    const bomb = gzip(new Uint8Array(2 * MAX_BODY_BYTES));
+    expect(bomb.length).toBeLessThan(20_000);
     expect((await problemOf(() => readBody(post(bomb, headers)))).code).toBe('body-too-large');
   });
 

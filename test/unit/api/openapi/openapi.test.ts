@@ -14,7 +14,6 @@ import {
 } from '../../../../src/api/openapi/schemas.ts';
 import { answerCheck } from '../../../../src/model/check/answer.ts';
 import { PlanClaim } from '../../../../src/model/plan.ts';
-import { memoized } from '../../../../src/model/values/memoized.ts';
 
 type Json = Record<string, unknown>;
 interface Media {
@@ -36,6 +35,8 @@ interface Document {
 }
 
 const text = openapiText('exact');
+const publishedText = openapiText();
+const published = JSON.parse(publishedText);
 const document: Document = JSON.parse(text);
 const operations = Object.values(document.paths).flatMap((methods) => Object.values(methods));
 const { schemas } = document.components;
@@ -44,15 +45,22 @@ function examplesOf({ example, examples }: Media): unknown[] {
   return example === undefined ? Object.values(examples ?? {}).map(({ value }) => value) : [example];
 }
 
-/** A schema of the document as a validator. Zod resolves references within `$defs`. */
-const validator = (schema: Json): z.ZodType => compiled(JSON.stringify(schema));
-const compiled = memoized((schema: string) => {
-  const text = JSON.stringify({ ...JSON.parse(schema), $defs: schemas }).replaceAll(
-    '#/components/schemas/',
-    '#/$defs/',
-  );
-  return z.fromJSONSchema(JSON.parse(text));
-});
+const mediaOf = ({ requestBody, responses }: Operation): Media[] =>
+  [requestBody, ...Object.values(responses)].flatMap((each) => Object.values(each?.content ?? {}));
+
+/** The schemas of all bodies as validators. They are compiled together, and Zod resolves references within `$defs`. */
+const bodySchemas = [...new Set(operations.flatMap(mediaOf).map(({ schema }) => JSON.stringify(schema)))];
+const validators = z.fromJSONSchema(
+  JSON.parse(
+    JSON.stringify({
+      type: 'object',
+      properties: { ...bodySchemas.map((schema) => JSON.parse(schema)) },
+      required: Object.keys(bodySchemas),
+      $defs: schemas,
+    }).replaceAll('#/components/schemas/', '#/$defs/'),
+  ),
+) as z.ZodObject;
+const validator = (schema: Json): z.ZodType => validators.shape[bodySchemas.indexOf(JSON.stringify(schema))];
 
 test('a POST needs a body only where something in it is required', () => {
   for (const { post } of Object.values(document.paths)) {
@@ -72,16 +80,13 @@ test('a POST needs a body only where something in it is required', () => {
 
 test('openapi/openapi.json matches the routes', () => {
   expect(readFileSync(join(import.meta.dirname, '../../../../openapi/openapi.json'), 'utf8')).toBe(
-    openapiText(),
+    publishedText,
   );
 });
 
 describe.each(operations.map((operation) => [operation.operationId, operation] as const))(
   '%s',
   (id, operation) => {
-    const bodies = Object.values(operation.requestBody?.content ?? {});
-    const answers = Object.values(operation.responses).flatMap(({ content }) => Object.values(content ?? {}));
-
     test('has a camelCase name of its own, a summary and one known tag', () => {
       expect(id).toMatch(/^[a-z]+([A-Z][a-z]+)+$/);
       expect(operations.filter(({ operationId }) => operationId === id)).toHaveLength(1);
@@ -91,7 +96,7 @@ describe.each(operations.map((operation) => [operation.operationId, operation] a
     });
 
     test('has an example of every body, and each fits its schema', () => {
-      for (const media of [...bodies, ...answers]) {
+      for (const media of mediaOf(operation)) {
         const shown = examplesOf(media);
         expect(shown.length).toBeGreaterThan(0);
         for (const each of shown) expect(validator(media.schema).parse(each)).toEqual(each);
@@ -170,7 +175,6 @@ test('the example of a check is what the service answers', () => {
 });
 
 test('the published document leaves responses open and keeps events apart from operations', () => {
-  const published = JSON.parse(openapiText());
   const objects = [...receivedSchemas(published)].filter(({ properties }) => properties);
   expect(objects).toContain(published.components.schemas.Move);
   // typescript-fetch would send this type's field under two names.
@@ -182,7 +186,6 @@ test('the published document leaves responses open and keeps events apart from o
 });
 
 test('the spec begins with planning, ends with the agent, and lists the causes of warnings without closing them', () => {
-  const published = JSON.parse(openapiText());
   const groups = published.tags.map(({ name }) => name);
   expect([groups[0], groups.at(-1)]).toEqual(['plans', 'agent']);
   const { cause } = published.components.schemas.Warning.properties;

@@ -37,9 +37,11 @@ describe('--drain', () => {
   });
 
   test('gives up the reserve for the named nodes only', async () => {
-    expect(nodesToRemove(await planOf(SIX, '--drain a,b,c,d'))).toEqual([...'abcd']);
-    expect(nodesToRemove(await planOf(TIGHT, '--drain a'))).toEqual(['a']);
-    expect((await planOf(SIX, '--drain a,b,c,d --reserve node-loss')).unmet).toHaveLength(2);
+    expect(nodesToRemove(await planOf(SIX, '--drain a,b,c,d --work-limit 20000'))).toEqual([...'abcd']);
+    expect(nodesToRemove(await planOf(TIGHT, '--drain a --work-limit 20000'))).toEqual(['a']);
+    expect((await planOf(SIX, '--drain a,b,c,d --reserve node-loss --work-limit 20000')).unmet).toHaveLength(
+      2,
+    );
   });
 
   test('gathers a majority only if it must, and warns', async () => {

@@ -77,7 +77,7 @@ describe('a hand-written snapshot', () => {
     await expect(libraryPlan(wrong)).rejects.toThrow(`/snapshot${pointer}: `);
     await plan(file(meant));
     // A server reads a stored snapshot so, and the command a saved plan's.
-    const stored = await embedded.plan({ snapshot: wrong, options: {} });
+    const stored = await embedded.plan({ snapshot: wrong, options: { workLimit: 20_000 } });
     expect(stored.warnings.map(({ code }) => code).join()).toMatch(
       /implausible-amount|tiny-request|unmatched-commitment/,
     );

@@ -10,8 +10,8 @@ const [cheapest, withoutAzure] = [file(''), file('')];
 const MAKES_ROOM = /reports-0 azure-1 aws-3 surge makes room for \S+ of default\/\w+/;
 
 beforeAll(async () => {
-  await restow('plan', SHOP, '--out', cheapest);
-  await restow('plan', SHOP, '--drain', 'cloud=azure', '--out', withoutAzure);
+  await restow('plan', SHOP, '--steps', 'none', '--out', cheapest);
+  await restow('plan', SHOP, '--drain', 'cloud=azure', '--steps', 'none', '--out', withoutAzure);
 });
 
 describe('one plan', () => {
@@ -105,7 +105,7 @@ describe('two plans', () => {
 
 test('--detailed-exitcode exits with 3 only for a plan with changes', async () => {
   const codeOf = async (...flags: string[]): Promise<number> =>
-    (await restow('plan', SHOP, '--steps', 'none', ...flags)).code;
+    (await restow('plan', SHOP, '--steps', 'none', '--work-limit', '300000', ...flags)).code;
   expect(await codeOf()).toBe(0);
   expect(await codeOf('--detailed-exitcode')).toBe(3);
   expect(await codeOf('--detailed-exitcode', '--json')).toBe(3);

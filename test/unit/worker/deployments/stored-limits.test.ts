@@ -11,12 +11,16 @@ async function automatic(snapshot: object, stored: object) {
   const client = deploymentClient(`limits-${deployments++}`);
   await client.upload({ snapshot, options: { ...QUICK, ...stored } });
   await client.ask('PUT', '/approval-policy', { automatic: true, allowRecreate: true });
-  const decided = async (options: object, headers = {}) => {
+  const planned = async (options: object, headers = {}) => {
     const path = await client.plan({ options }, headers);
     const { state, plan, job } = await client.ask('GET', path);
-    return { state, plan, job, loosened: (await client.ask('GET', `${path}/review`)).loosened };
+    return { state, plan, job, path };
   };
-  return { ...client, decided };
+  const decided = async (options: object, headers = {}) => {
+    const { path, ...shown } = await planned(options, headers);
+    return { ...shown, loosened: (await client.ask('GET', `${path}/review`)).loosened };
+  };
+  return { ...client, planned, decided };
 }
 
 const GUARDED = Object.keys(ROLES).filter((name) => name in Options.shape && roleOf(name).guard);
@@ -26,8 +30,8 @@ describe.each(GUARDED)('the stored %s', (name) => {
   const { snapshot, stored, looser } = LIMIT_CASES[name];
 
   test('outlasts a request that names another option, on every route', async () => {
-    const { ask, decided, upload, finishJobs } = await automatic(snapshot, stored);
-    const { plan, job } = await decided({});
+    const { ask, planned, decided, upload, finishJobs } = await automatic(snapshot, stored);
+    const { plan, job } = await planned({});
     const rules = ({ options: { workLimit: _, from: __, ...options } }: typeof plan) => options;
     const requested = await decided(OTHER);
     const question = await ask('POST', '/reports', { options: OTHER, steps: ['none'] });

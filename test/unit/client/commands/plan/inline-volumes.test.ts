@@ -4,7 +4,7 @@ import { deployment, list, pod } from '../../../kubernetes/objects.ts';
 import { csiNode, KEYED, SECRETS } from '../../../kubernetes/ordinary-eks.ts';
 import { harness, NO_RESERVE, priced } from '../harness.ts';
 
-const { file, plan, restow } = harness([...NO_RESERVE, '--steps', 'none']);
+const { file, plan, restow } = harness([...NO_RESERVE, '--steps', 'none', '--work-limit', '20000']);
 
 /** Only the cheapest node lacks the driver. */
 const dump = (...drivers: string[]) =>

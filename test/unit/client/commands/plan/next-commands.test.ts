@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { COMMANDS } from '../../../../../client/commands/index.ts';
 import { commandText } from '../../../../../client/terminal/command-line.ts';
 import { readFlags } from '../../../../../client/terminal/flags.ts';
+import { memoized } from '../../../../../src/model/values/memoized.ts';
 import { machine, nodePool, requesting } from '../../../kubernetes/machines.ts';
 import { deployment, list, statefulSet } from '../../../kubernetes/objects.ts';
 import { big, harness, NO_RESERVE, priced, small, web } from '../harness.ts';
@@ -25,6 +26,10 @@ async function suggested(...argv: string[]): Promise<string[][]> {
   );
 }
 
+const firstWorkload = memoized(
+  async (input: string) => (await plan(input, '--max-moves=0', '--strategy=heuristic')).placement[0].workload,
+);
+
 test.each(
   globSync('examples/*/{snapshot,objects,dump}.json').flatMap((input) => [
     [input, '9'],
@@ -34,7 +39,7 @@ test.each(
   'the commands suggested for %s with at most %s moves keep its cluster and safeguards',
   async (input, moves) => {
     const config = file({ workLimit: 20_000, steps: 'none', replicasPerSlot: 2 }, 'my settings.json');
-    const [{ workload }] = (await plan(input, '--max-moves=0')).placement;
+    const workload = await firstWorkload(input);
     const own = [
       input,
       ...CONNECTION,

@@ -138,7 +138,7 @@ test('without any file, the report names smaller types and the groups to change'
   );
   const { opened } = await plan(dump, '--catalog', '--offer', 'burstable', '--reserve', 'none');
   expect(opened?.[0].node).toMatch(/^shop-t3a-/);
-  expect((await restow('plan', dump, '--catalog', '--reserve', 'none')).text).toMatch(
+  expect((await restow('plan', dump, '--catalog', '--reserve', 'none', '--steps', 'none')).text).toMatch(
     /with your own COMMAND that adds a node: .* --open COMMAND /,
   );
 });
@@ -206,6 +206,8 @@ test("a new group does not count toward the old one's minimum, and has its label
     '--pool',
     `${GROUP}=shop:1`,
     '--reserve',
+    'none',
+    '--steps',
     'none',
   );
   expect(groupChanges).toMatchObject([
