@@ -16,6 +16,7 @@ import { apps, aws, google } from '../../kubernetes/clouds.ts';
 import { machine, nodePool, requesting } from '../../kubernetes/machines.ts';
 import { controller, deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { service } from '../../kubernetes/platforms.ts';
+import { ONE_TYPE } from '../../planning/routed-clusters.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-cycle-'));
@@ -450,7 +451,7 @@ test.each([
 
 describe('in a cluster that spans regions', () => {
   const balancer = service('front', { type: 'LoadBalancer' });
-  const prices = { nodePrices: { a1: 3, a2: 4, g1: 1 } };
+  const prices = { ...ONE_TYPE, nodePrices: { a1: 3, a2: 4, g1: 1 } };
   const run = (objects: object[], mode = 'automatic', more = {}) =>
     cycle([...google('g1'), ...apps('a1 g1'), ...objects], { surplusFor: '0s', adopt: true }, {}, mode, {
       prices,

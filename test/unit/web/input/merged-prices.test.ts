@@ -26,6 +26,8 @@ const row = (pricePerHour: number, more = {}) => ({
   prices: [{ instanceType: 'm5.large', pricePerHour, ...more }],
 });
 const named = (nodePrices: object) => ({ nodePrices });
+/** It takes the place of the built-in types, whose offers take long to build. */
+const catalog = { prices: [{ instanceType: 'own', cpu: 4, memory: '16Gi', pricePerHour: 1 }] };
 const LISTED = { sustainedUse: true, prices: [{ instanceType: 'n2-standard-4', pricePerHour: 0.2 }] };
 
 test.each([
@@ -57,7 +59,7 @@ test.each([
     ['0.3', '0.16'],
   ],
 ])('price files add up, and the later one wins: %s', (_, first, second, prices) => {
-  const { nodes } = toSnapshot(OBJECTS, merge(first, second) as Settings).snapshot;
+  const { nodes } = toSnapshot(OBJECTS, { ...merge(first, second), catalog } as Settings).snapshot;
   expect(nodes.map(({ pricePerHour }) => pricePerHour)).toEqual(prices);
 });
 

@@ -1,14 +1,14 @@
 import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
-import { machine } from '../../kubernetes/machines.ts';
 import { deployment, list } from '../../kubernetes/objects.ts';
+import { priced } from '../planning-routes.ts';
 import { AGENT, deploymentClient } from './client.ts';
 import { movedBy, QUICK } from './shop.ts';
 
 const [OWNER] = deployment('api', ['b']).filter(({ kind }) => kind === 'Deployment');
 const ASLEEP = { ...OWNER, spec: { ...(OWNER['spec'] as object), replicas: 0 }, status: { replicas: 0 } };
 const dump = (...objects: Record<string, unknown>[]) =>
-  list(machine('a', 'm5.xlarge'), machine('b', 'm5.2xlarge'), ...deployment('web', ['a']), ...objects);
+  list(priced('a', '1'), priced('b', '2'), ...deployment('web', ['a']), ...objects);
 const AWAKE = dump(...deployment('api', ['b']));
 const OPTIONS = { ...QUICK, reserve: 'none' };
 

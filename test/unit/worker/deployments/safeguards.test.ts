@@ -1,7 +1,7 @@
 import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import { machine, requesting, ZONE } from '../../kubernetes/machines.ts';
-import { deployment, list, statefulSet } from '../../kubernetes/objects.ts';
+import { deployment, list, node as nodeObject, statefulSet } from '../../kubernetes/objects.ts';
 import { AGENT, deploymentClient } from './client.ts';
 import { QUICK, SAFEGUARDS, SHOP } from './shop.ts';
 
@@ -95,7 +95,15 @@ test('the policy approves a drain to which the default reserve and the spread gi
 const REGION = 'topology.kubernetes.io/region';
 const host = (name: string, type = 'm5.xlarge', region = 'us-east-1', labels = {}) =>
   machine(name, type, { [ZONE]: `${region}a`, [REGION]: region, ...labels });
-const priced = (name: string) => host(name, 'm5.xlarge', 'us-east-1', { [ZONE]: `us-east-1${name[0]}` });
+const priced = (name: string) =>
+  nodeObject(
+    name,
+    {},
+    {
+      labels: { [ZONE]: `us-east-1${name[0]}`, [REGION]: 'us-east-1' },
+      annotations: { 'restow.dev/price-per-hour': '0.192' },
+    },
+  );
 const running = (make: typeof deployment, name: string, hosts: string[], cpu: string) =>
   make(name, hosts, requesting({ cpu }));
 

@@ -170,11 +170,11 @@ describe('an upload', () => {
   });
 
   test('does not undo a concurrent change of the options', async () => {
-    await upload(asJson(shop, 'allowRecreate=true'));
+    await upload(asJson(dump, 'allowRecreate=true'));
     for (let round = 1; round <= 10; round++) {
       await Promise.all([
-        upload(asJson(shop, `maxSlots=${round}`)),
-        upload(asJson(shop, `maxDowntime=${round}`)),
+        upload(asJson(dump, `maxSlots=${round}`)),
+        upload(asJson(dump, `maxDowntime=${round}`)),
       ]);
       expect(await options()).toEqual({ allowRecreate: true, maxSlots: round, maxDowntime: round });
     }
