@@ -11,6 +11,8 @@ export interface ScopedPods {
   readonly workload: number;
   readonly node: number;
   readonly count: number;
+  /** 1 for the nodes that the pods may use. */
+  readonly row: Uint8Array;
   /** Whether the pods may use most nodes of the scope. Only then does their size ask for gaps on all of these nodes. */
   readonly roam: boolean;
 }
@@ -50,9 +52,15 @@ export function marginScopesOf(problem: ReservedProblem): MarginScope[] {
     pods: byRow.flatMap(([row, members]) => {
       if (!isWithin(row, allowed)) return [];
       const roam = row === allowed || 2 * widthOf(row) > widthOf(allowed);
-      return members.map(({ workload, node, count }) => ({ workload, node, count, roam }));
+      return members.map((member) => ({ ...member, roam }));
     }),
   }));
+}
+
+/** 1 for the nodes of a scope that any of these pods may use. */
+export function nodesOf(pods: readonly ScopedPods[], allowed: Uint8Array): Uint8Array {
+  const rows = [...new Set(pods.map(({ row }) => row))];
+  return rows.includes(allowed) ? allowed : allowed.map((_, node) => Number(rows.some((row) => row[node])));
 }
 
 /** Equal rows are one object. */

@@ -77,6 +77,26 @@ test('a repair that rents room rents the margin too', async () => {
   expect(share(worstOutage(rolled(fleetAfter(fleet, made), 1)))).toBeLessThan(0.025);
 });
 
+test('keeps no GPU node that the pods with GPUs may not use', async () => {
+  const host = (name, location, pricePerHour, model) => ({
+    ...{ name, location, pricePerHour, labels: { model } },
+    allocatable: { cpu: 16, 'nvidia.com/gpu': 4 },
+  });
+  const snapshot = {
+    nodes: [host('a1', 'a', 1, 'old'), host('b1', 'b', 1, 'old'), host('b2', 'b', 9, 'new')],
+    workloads: [
+      {
+        name: 'model',
+        requests: { cpu: 1, 'nvidia.com/gpu': 4 },
+        nodeSelector: { model: 'old' },
+        replicas: { a1: 1, b1: 1 },
+      },
+      { name: 'web', requests: { cpu: 1 }, replicas: { a1: 1, b2: 1 } },
+    ],
+  };
+  expect(nodesToRemove(await plan(snapshot, { reserve }))).toEqual(['b2']);
+});
+
 test('the screen counts the emptied nodes that stay billed', () => {
   const slots = [{ moves: [{ from: 'a' }, { from: 'b' }] }];
   const text = (...names) =>
