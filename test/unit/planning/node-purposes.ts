@@ -1,4 +1,4 @@
-/** Dumps and what their reports must say. The command and the service are both tested with them. */
+/** Dumps and what their reports must say. The command is tested with all, and the service with some. */
 import { expect } from 'vitest';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { controller, deployment, node, pod } from '../kubernetes/objects.ts';

@@ -1,4 +1,4 @@
-/** Small clusters whose reports once promised too much. The command and the API must both get them right. */
+/** Small clusters whose reports once promised too much. The command is tested with all, and the service with some. */
 import { expect } from 'vitest';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { controller, deployment, list, node, pod, statefulSet } from '../kubernetes/objects.ts';

@@ -1,4 +1,4 @@
-/** Clusters across clouds and sites, and what their reports must say. The command and the service are both tested with them. */
+/** Clusters across clouds and sites, and what their reports must say. The command is tested with all, and the service with some. */
 import { expect } from 'vitest';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { anchors, apps, aws, google, hetzner, openStack, REGION, unlabelled } from '../kubernetes/clouds.ts';

@@ -185,7 +185,7 @@ test("a form with KRR's JSON gives the step that lowers requests", async () => {
     monthlySaving: '2190',
     changes: [{ name: 'api', patch: expect.stringContaining('cpu: 250m') }],
   });
-  expect(await reportOf(post(form, '?reserve=none&rightSize=true'))).toMatchObject({
+  expect(await reportOf(post(form, '?reserve=none&rightSize=true&steps=none'))).toMatchObject({
     nodesToRemove: ['a'],
     next: { action: 'patch' },
   });
@@ -233,7 +233,7 @@ test('a poll has the results so far, and equal requests share their jobs and the
 
 test('a report with a stopped step is not cached', async () => {
   const { app } = startApp();
-  const body = JSON.stringify({ objects: dump, prices, options });
+  const body = JSON.stringify({ objects: dump, prices, options: { ...options, steps: ['restarts'] } });
   const ask = async () =>
     app.request('/v1/reports', { method: 'POST', body, headers: { Prefer: 'respond-async' } });
   const { job } = await (await ask()).json<PendingReport>();
@@ -279,20 +279,37 @@ test.each([
   expect(detail).toMatch(cause);
 });
 
-test.each(NODE_PURPOSES)('%s', async (_, objects, chosen, check) => {
-  check(await reportOf(post(JSON.stringify({ objects: list(objects), options: chosen }), '?steps=none')));
-});
+/** The command's tests run every case on the same reader and planner. Here, each field of a request needs one. */
+function coveringFields<Case>(cases: Case[], requestOf: (each: Case) => object): Case[] {
+  const unsent = new Set(cases.flatMap((each) => Object.keys(requestOf(each))));
+  return cases.filter(
+    (each) => Object.keys(requestOf(each)).filter((field) => unsent.delete(field)).length > 0,
+  );
+}
 
-test.each(Object.entries(PROMISED_ROOM))('%s', async (_, { manifests, isWhole, verify, ...request }) => {
-  const body = { ...request, add: manifests && JSON.stringify(manifests), workLimit: 20_000 };
-  const query = isWhole || manifests ? '' : '?steps=none';
-  verify(await reportOf(post(JSON.stringify(body), query)));
-});
-
-test.each(Object.entries(TWO_CLOUD_CASES))(
+test.each(coveringFields(NODE_PURPOSES, ([, objects, chosen]) => ({ objects, ...chosen })))(
   '%s',
-  async (_, { verify, add, prices: file, options: chosen, ...request }) => {
-    const body = { ...request, ...file, add: add && JSON.stringify(add), options: { ...BRIEFLY, ...chosen } };
-    verify(await reportOf(post(JSON.stringify(body), '?steps=none')));
+  async (_, objects, chosen, check) => {
+    check(await reportOf(post(JSON.stringify({ objects: list(objects), options: chosen }), '?steps=none')));
   },
 );
+
+test.each(coveringFields(Object.entries(PROMISED_ROOM), ([, each]) => each))(
+  '%s',
+  async (_, { manifests, isWhole, verify, ...request }) => {
+    const body = { ...request, add: manifests && JSON.stringify(manifests), workLimit: 20_000 };
+    const query = isWhole || manifests ? '' : '?steps=none';
+    verify(await reportOf(post(JSON.stringify(body), query)));
+  },
+);
+
+test.each(
+  coveringFields(Object.entries(TWO_CLOUD_CASES), ([, each]) => ({
+    ...each,
+    ...each.prices,
+    ...each.options,
+  })),
+)('%s', async (_, { verify, add, prices: file, options: chosen, ...request }) => {
+  const body = { ...request, ...file, add: add && JSON.stringify(add), options: { ...BRIEFLY, ...chosen } };
+  verify(await reportOf(post(JSON.stringify(body), '?steps=none')));
+});
