@@ -69,10 +69,14 @@ export function startAsking(replaced: Partial<Service> = {}): Ask {
 /** Sends all that makes something, until there is nothing new: some things need another first. */
 export async function makeThings(ask: Ask, key: string): Promise<Things> {
   const things: Things = new Map();
+  const asked = new Set(guarded.filter(({ method }) => method === 'POST' || method === 'PUT'));
   for (let before = -1; before < things.size;) {
     before = things.size;
-    for (const request of guarded.filter(({ method }) => method === 'POST' || method === 'PUT')) {
-      await learnIds(things, await ask(request, key, things), ask);
+    for (const request of asked) {
+      const answer = await ask(request, key, things);
+      await learnIds(things, answer, ask);
+      // A request that acts on no other thing would only make the same kind again.
+      if (answer.status < 300 && !request.path.includes('{')) asked.delete(request);
     }
   }
   return things;

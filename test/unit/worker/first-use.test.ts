@@ -7,8 +7,9 @@ const explained = async (sent: Sent) => (await json(send('POST', 'explanations',
 describe.each(Object.entries({ ...ROUTES, explanations: explained }))('%s', (_, route) => {
   const planOf = (sent: Sent) => route({ ...sent, query: `workLimit=20000&${sent.query}` });
 
-  test('computed numbers give the plan of the rounded ones', async () => {
-    const { questionDigest, slots } = await planOf(asJson(rounded));
+  test('computed numbers give the plan of the rounded ones, also beside an earlier plan', async () => {
+    const from = await planOf(asJson(rounded));
+    const { questionDigest, slots } = from;
     expect(slots).not.toEqual([]);
     const { snapshot, options } = computed();
     const query = Object.entries(options).map(([name, value]) => [name, JSON.stringify(value)]);
@@ -19,11 +20,6 @@ describe.each(Object.entries({ ...ROUTES, explanations: explained }))('%s', (_, 
       asJson(snapshot, String(new URLSearchParams(query))),
     ])
       expect(await planOf(sent)).toMatchObject({ questionDigest, slots });
-  });
-
-  test('computed options work beside an earlier plan', async () => {
-    const from = await planOf(asJson(rounded));
-    const { snapshot, options } = computed();
     expect((await planOf(asJson({ snapshot, options: { ...options, from } }))).cost).toEqual(from.cost);
   });
 });

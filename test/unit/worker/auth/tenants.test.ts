@@ -69,8 +69,12 @@ test('no operation reveals or changes the data of another tenant', async () => {
   const before = await readAll();
 
   const hidden = [...things.values(), acme.id, 'acme'];
+  const named = guarded.filter(
+    ({ path, body }) => path.includes('{') || JSON.stringify(body ?? {}).includes('"deployment"'),
+  );
   for (const request of guarded) {
     const theirs = await ask(request, other.key, things);
+    if (theirs.status === 404) expect(named).toContain(request);
     // A control tenant sends the same requests, but without another tenant's IDs.
     const nobodys = await ask(request, third.key);
     expect([request.operationId, theirs.status]).toEqual([request.operationId, nobodys.status]);
@@ -80,7 +84,7 @@ test('no operation reveals or changes the data of another tenant', async () => {
 
   expect(await readAll()).toEqual(before);
   // The refused resources really existed.
-  for (const request of guarded)
+  for (const request of named)
     expect([request.operationId, (await ask(request, acme.key, things)).status]).not.toContain(404);
 });
 

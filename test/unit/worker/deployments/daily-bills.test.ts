@@ -115,11 +115,7 @@ test('a period is refused if it is no range of days, and says nothing of days be
   expect([period.realized, period.days.length]).toEqual([undefined, 1]);
 });
 
-test.each([
-  ['compact', 5],
-  ['compact snapshots=3', 36],
-  ['full', 36],
-])('under %s, three hours of uploads leave %i snapshots', async (retention, left) => {
+test('of three hours of uploads, a retention leaves all snapshots or five', async () => {
   const { clock, ask, upload, plan } = start();
   let planned = '';
   for (let i = 0; i < 36; i++) {
@@ -133,9 +129,13 @@ test.each([
         .bind(START + 75 * MINUTE)
         .run();
   }
-  await clearOld(env.DB, clock.now + 2 * HOUR, parseRetention(retention));
+  const left = [];
+  for (const retention of ['full', 'compact snapshots=3', 'compact']) {
+    await clearOld(env.DB, clock.now + 2 * HOUR, parseRetention(retention));
+    left.push(await count('deployment_snapshots'));
+  }
   // Each hour's last snapshot stays, with the plan's and the approval's.
-  expect(await count('deployment_snapshots')).toBe(left);
+  expect(left).toEqual([36, 36, 5]);
   expect((await ask('GET', `${planned}/report`)).plan.slots).toHaveLength(1);
   expect((await ask('GET', '/snapshot')).nodes[0].pricePerHour).toBe('45');
 });

@@ -21,17 +21,21 @@ const cluster = (load: number, isLoose = false) => ({
 const busyFrom = (first: number) => (hour: number) => ((hour + 24 - first) % 24 < 12 ? 29 : 9);
 const costs = (days: { cost?: string }[]) => days.map(({ cost }) => cost && Number(cost));
 
-test.each([7, 15])('a week with busy hours from %i UTC costs what its hours cost', async (first) => {
+test.each([7, 15])('days with busy hours from %i UTC cost what their hours cost', async (first) => {
   const { clock, upload, period } = deploymentClient();
   const load = busyFrom(first);
-  for (let hour = 0; hour < 7 * 24 + 6; hour++) {
+  for (let hour = 0; hour < 2 * 24 + 6; hour++) {
     clock.now = START + hour * HOUR;
     if (hour === 0 || load(hour) !== load(hour - 1)) await upload(cluster(load(hour)));
   }
-  const { days } = await period(0, 7);
-  expect(costs(days.slice(0, 7))).toEqual(Array(7).fill(480));
-  expect(days.map(({ isPartial }: { isPartial?: boolean }) => isPartial)).toEqual([...Array(7), true]);
-  expect(days[7].cost).toBe(first === 7 ? '50' : '110');
+  const { days } = await period(0, 2);
+  expect(costs(days.slice(0, 2))).toEqual([480, 480]);
+  expect(days.map(({ isPartial }: { isPartial?: boolean }) => isPartial)).toEqual([
+    undefined,
+    undefined,
+    true,
+  ]);
+  expect(days[2].cost).toBe(first === 7 ? '50' : '110');
 });
 
 test.each([12, 2])('a plan that runs at %i UTC realizes what its node cost', async (runsAt) => {

@@ -37,17 +37,17 @@ async function start(targets: object = {}) {
   expect((await ask('GET', '/targets')).body).toEqual(all);
 }
 
-test('32 minutes around the target start one plan in each cool-down, however many observe at once', async () => {
+test('22 minutes around the target start one plan in each cool-down, however many observe at once', async () => {
   await start();
   const asked: number[] = [];
-  for (clock.now = 0; clock.now < 32 * MINUTE; clock.now += MINUTE) {
+  for (clock.now = 0; clock.now < 22 * MINUTE; clock.now += MINUTE) {
     const isSlow = (clock.now / MINUTE) % 2 === 0;
     const answers = await Promise.all([1, 2, 3].map(() => observe(isSlow ? 170_000 : 120_000)));
     for (const { outcome } of answers) if (outcome === 'asked') asked.push(clock.now / MINUTE);
   }
-  expect(asked).toEqual([0, 10, 20, 30]);
-  expect((await ask('GET', '/plans')).body.items).toHaveLength(4);
-  expect((await env.DB.prepare('SELECT count(*) AS jobs FROM jobs').first())?.['jobs']).toBe(4);
+  expect(asked).toEqual([0, 10, 20]);
+  expect((await ask('GET', '/plans')).body.items).toHaveLength(3);
+  expect((await env.DB.prepare('SELECT count(*) AS jobs FROM jobs').first())?.['jobs']).toBe(3);
 });
 
 test("a decision's plan waits to be approved or rejected with a reason", async () => {

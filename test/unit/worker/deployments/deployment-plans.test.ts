@@ -110,15 +110,19 @@ test('a plan goes from its request to its recorded saving', async () => {
   expect(await events()).toEqual(['job.succeeded', 'plan.ready', 'plan.approved', 'plan.applied']);
 });
 
-test('a POST that waits answers as the GET does, and no other answer has the whole plan', async () => {
+test('a POST that waits answers as the GET does, no other answer has the whole plan, and a repeated key makes one plan', async () => {
   const { ask, plan } = await start();
   const waited = await plan();
   expect(waited.plan).toMatchObject({ slots: expect.anything(), cost: { saved: '10' } });
   expect(waited).toEqual(await (await ask('GET', `/plans/${waited.id}`)).json());
   const { items } = await (await ask('GET', '/plans')).json<{ items: Shown[] }>();
-  const accepted = await ask('POST', '/plans');
+  const again = () => ask('POST', '/plans', undefined, undefined, { 'Idempotency-Key': 'once' });
+  const accepted = await again();
   expect(accepted.status).toBe(202);
-  for (const shown of [...items, await accepted.json()]) expect(shown).not.toHaveProperty('plan');
+  const first = await accepted.json<Shown>();
+  for (const shown of [...items, first]) expect(shown).not.toHaveProperty('plan');
+  expect((await (await again()).json<Shown>()).id).toBe(first.id);
+  expect((await (await ask('GET', '/plans')).json<{ items: unknown[] }>()).items).toHaveLength(2);
 });
 
 test('an approval survives other nodes and new pod names, and lapses with the prices or the rules', async () => {
@@ -172,7 +176,7 @@ test('a policy approves the plans within its limits, and only an approver sets i
   expect((await events()).filter((type) => type === 'plan.approved')).toHaveLength(2);
   expect(await audited('policy')).toEqual(['approvePlan', 'approvePlan']);
 
-  const { id } = await plan();
+  const { id } = await (await ask('GET', '/plans/latest')).json<Shown>();
   expect((await ask('POST', `/plans/${id}/claims`, { seconds: 60 }, agent)).status).toBe(201);
   expect((await plan()).state).toBe('proposed');
   await ask('POST', `/plans/${id}/claims/1/end`, { result: 'applied' }, agent);
@@ -216,7 +220,7 @@ test('the realized saving follows the nodes of later snapshots, also when they c
 
 test('approval policies and savings go by the bill', async () => {
   const { agent, ask, plan } = await start();
-  const before = Number((await plan()).best?.cost.before);
+  const before = snapshot.nodes.reduce((sum, { pricePerHour }) => sum + Number(pricePerHour), 0);
   await ask('PUT', '/snapshot', {
     ...snapshot,
     commitments: [{ spendPerHour: before - 4, discountPercent: 0 }],
@@ -350,15 +354,6 @@ test('a plan may have options of its own, in the place of those of the deploymen
   expect((await ask('POST', '/plans', { maxMove: 2 })).status).toBe(422);
 });
 
-test('a request that is sent again with its key makes one plan', async () => {
-  const { ask, plan } = await start();
-  await plan();
-  const again = () => ask('POST', '/plans', undefined, undefined, { 'Idempotency-Key': 'once' });
-  const [first, second] = [await (await again()).json<Shown>(), await (await again()).json<Shown>()];
-  expect(second.id).toBe(first.id);
-  expect((await (await ask('GET', '/plans')).json<{ items: unknown[] }>()).items).toHaveLength(2);
-});
-
 test('a plan whose job is stopped or erased before there is one has failed', async () => {
   const { app, ask, agent, events } = await start();
   await env.DB.exec(
@@ -392,8 +387,7 @@ test('a plan made in the meantime does not block a claim', async () => {
 
 test('a plan starts from the last one, and an unchanged snapshot gives the same request', async () => {
   const [kept, fresh] = [await start(), await start()];
-  const next = async ({ ask, plan } = kept) =>
-    (await (await ask('GET', `/plans/${(await plan()).id}`)).json<{ plan: Plan }>()).plan;
+  const next = async ({ plan } = kept) => (await plan()).plan as Plan;
   const first = await next();
   expect((await next()).questionDigest).toBe(first.questionDigest);
   for (const { ask } of [kept, fresh]) await ask('PUT', '/snapshot', grown);

@@ -84,19 +84,20 @@ test('pinned batch jobs that come and go do not pile up, and displace no recent 
   const node = (name: string) => ({ name, allocatable: { cpu: 1 } });
   const job = (name: string) => ({ name, requests: {}, replicas: { a: 1 } });
   const batch = (round: number) => {
-    const names = Array.from({ length: 100 }, (_, i) => `${'nightly-'.repeat(5)}${round}-${i}`);
+    const names = Array.from({ length: 100 }, (_, i) => `${'nightly-'.repeat(30)}${round}-${i}`);
     return {
       nodes: [node('a'), ...names.map((name) => ({ ...node(name), removable: false }))],
       workloads: names.map((name) => ({ ...job(name), movable: false })),
     };
   };
-  for (let round = 0; round < 30; round++) await upload(batch(round));
+  // The names of the seven batches that have gone take 340,000 characters.
+  for (let round = 0; round < 8; round++) await upload(batch(round));
   const size = await env.DB.prepare('SELECT max(length(dormant_pins)) AS size FROM deployments').first(
     'size',
   );
   expect(size).toBeLessThan(250_000);
 
-  const [{ name }] = batch(28).workloads;
+  const [{ name }] = batch(6).workloads;
   await upload({ nodes: [node('a'), node(name)], workloads: [job(name)] }, AGENT);
   const { nodes, workloads } = await ask('GET', '/snapshot');
   expect([nodes[1].removable, workloads[0].movable]).toEqual([false, false]);

@@ -63,7 +63,7 @@ test("a question's jobs belong to the deployment, and emit no event", async () =
   expect((await ask('GET', '//v1/jobs')).items).toEqual([]);
 });
 
-test.each([
+const REFUSED_QUESTIONS: [body: object, pointer: string, message: string][] = [
   [{ unpin: ['local-volume'] }, '/unpin', 'needs the original dump'],
   [{ emptyDirs: 'stay' }, '/emptyDirs', 'needs the original dump'],
   [{ add: 'apiVersion: apps/v1\nkind: Deployment' }, '/add', 'needs the original dump'],
@@ -74,12 +74,17 @@ test.each([
   [{ exclude: { workloads: ['pay'] } }, '/options/exclude/workloads/0', 'unknown workload'],
   [{ catalogue: true }, '/catalogue', 'did you mean catalog'],
   [[], '', 'expected an object'],
-])('the question %j is refused', async (body, pointer, message) => {
-  const { status, body: problem } = await (await shop()).send('POST', '/reports', body);
-  expect([status, problem.errors[0]]).toMatchObject([
-    422,
-    { pointer, message: expect.stringContaining(message) },
-  ]);
+];
+
+test('a question is refused with its place and cause', async () => {
+  const { send } = await shop();
+  for (const [body, pointer, message] of REFUSED_QUESTIONS) {
+    const { status, body: problem } = await send('POST', '/reports', body);
+    expect([status, problem.errors?.[0]], JSON.stringify(body)).toMatchObject([
+      422,
+      { pointer, message: expect.stringContaining(message) },
+    ]);
+  }
 });
 
 test("a step's options give the step's plan, for that plan alone", async () => {
@@ -94,7 +99,7 @@ test("a step's options give the step's plan, for that plan alone", async () => {
   expect((await ask('GET', await plan())).plan.opened).toBeUndefined();
 });
 
-test.each([
+const REFUSED_PLANS = [
   { prices: {} },
   { nodePrices: { n1: 1 } },
   { catalog: { prices: [] } },
@@ -105,9 +110,12 @@ test.each([
   { config: {} },
   { snapshot: SHOP },
   { options: { drain: 5 } },
-])('a plan refuses %j', async (body) => {
+];
+
+test('a plan refuses what-ifs, other inputs and invalid options', async () => {
   const { send, ask } = await shop();
-  expect((await send('POST', '/plans', body)).status).toBe(422);
+  for (const body of REFUSED_PLANS)
+    expect((await send('POST', '/plans', body)).status, JSON.stringify(body)).toBe(422);
   expect((await ask('GET', '/plans')).items).toEqual([]);
 });
 

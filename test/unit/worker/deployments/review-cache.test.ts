@@ -33,7 +33,7 @@ function cluster(room = 400) {
 
 async function propose(): Promise<string> {
   await ask('PUT', '/snapshot', cluster());
-  const { id } = await ask('POST', '/plans', {});
+  const { id } = await ask('POST', '/plans', { options: { workLimit: 2_000 } });
   await endJobs(env.DB, now);
   return `/plans/${id}`;
 }

@@ -7,16 +7,22 @@ import { QUICK, SAFEGUARDS, SHOP } from './shop.ts';
 
 let deployments = 0;
 
-async function decided(upload: object, stored: object, request: object, headers = {}) {
+/** @returns a way to ask a new deployment for plans */
+async function deciding(upload: object, stored: object) {
   const client = deploymentClient(`shop-${deployments++}`);
   await client.upload(upload);
   await client.ask('PUT', '/options', { ...QUICK, ...stored });
   await client.ask('PUT', '/approval-policy', { automatic: true, allowRecreate: true });
-  const path = await client.plan(request, headers);
-  const { state, plan } = await client.ask('GET', path);
-  expect(plan.slots).not.toEqual([]);
-  return { ...client, path, plan, verdict: [state, (await client.ask('GET', `${path}/review`)).loosened] };
+  return async (request: object, headers = {}) => {
+    const path = await client.plan(request, headers);
+    const { state, plan } = await client.ask('GET', path);
+    expect(plan.slots).not.toEqual([]);
+    return { ...client, path, plan, verdict: [state, (await client.ask('GET', `${path}/review`)).loosened] };
+  };
 }
+
+const decided = async (upload: object, stored: object, request: object) =>
+  (await deciding(upload, stored))(request);
 
 const node = (name: string, pricePerHour: number, more = {}) => ({
   name,
@@ -51,8 +57,9 @@ test.each([
   ['keep', { keep: { nodes: ['c'] } }, { keep: { nodes: [] } }],
   ['keep', { keep: { nodes: ['c'] } }, { keep: { nodes: ['b'] } }],
 ])('a plan that breaks the stored %s waits: %j with %j', async (name, stored, options) => {
-  expect((await decided(THREE, stored, { options })).verdict).toEqual(['proposed', [name]]);
-  expect((await decided(THREE, stored, { options }, AGENT)).verdict).toEqual(['approved', undefined]);
+  const decide = await deciding(THREE, stored);
+  expect((await decide({ options })).verdict).toEqual(['proposed', [name]]);
+  expect((await decide({ options }, AGENT)).verdict).toEqual(['approved', undefined]);
 });
 
 test('a plan that removes an empty node which the deployment keeps waits', async () => {
@@ -62,11 +69,11 @@ test('a plan that removes an empty node which the deployment keeps waits', async
 });
 
 test("the default reserve counts as stored, also for a request that repeats another plan's options", async () => {
-  const cluster = { ...THREE, defaults: NODE_LOSS };
-  const { verdict, plan } = await decided(cluster, {}, NONE);
+  const decide = await deciding({ ...THREE, defaults: NODE_LOSS }, {});
+  const { verdict, plan } = await decide(NONE);
   expect(verdict).toEqual(['proposed', ['reserve']]);
   const { reserve: _, ...options } = plan.options;
-  expect((await decided(cluster, {}, { options })).verdict).toEqual(['proposed', ['reserve']]);
+  expect((await decide({ options })).verdict).toEqual(['proposed', ['reserve']]);
 });
 
 test.each([
@@ -86,10 +93,10 @@ test.each([
 });
 
 test('the policy approves a drain to which the default reserve and the spread give way', async () => {
-  const cluster = { ...SHOP, defaults: NODE_LOSS };
+  const decide = await deciding({ ...SHOP, defaults: NODE_LOSS }, {});
   const drain = { nodes: ['n2', 'n3'] };
   for (const options of [{ drain }, { drain, spreadLevel: 'cloud', exclude: { nodes: [] } }])
-    expect((await decided(cluster, {}, { options })).verdict).toEqual(['approved', undefined]);
+    expect((await decide({ options })).verdict).toEqual(['approved', undefined]);
 });
 
 const REGION = 'topology.kubernetes.io/region';
@@ -110,8 +117,9 @@ const running = (make: typeof deployment, name: string, hosts: string[], cpu: st
 test('a drain that gives up the reserve is approved under a tighter one, but not without one', async () => {
   const hosts = ['a1', 'b1', 'c1'];
   const dump = list(...hosts.map(priced), ...running(deployment, 'web', hosts, '1500m'));
+  const decide = await deciding(dump, {});
   const verdict = async (options: object) =>
-    (await decided(dump, {}, { options: { drain: { nodes: ['a1'] }, ...options } })).verdict;
+    (await decide({ options: { drain: { nodes: ['a1'] }, ...options } })).verdict;
   expect(await verdict({ reserve: { zoneLoss: true } })).toEqual(['approved', undefined]);
   expect(await verdict(NONE)).toEqual(['proposed', ['reserve']]);
 });
@@ -123,8 +131,8 @@ test('a drain that gathers a majority is approved under a tighter spread, but no
     ...running(deployment, 'mail', ['b2'], '1'),
   );
   const drain = { drain: { nodes: ['a1'] }, allowRecreate: true };
-  const verdict = async (options: object) =>
-    (await decided(dump, { spreadLevel: 'region' }, { options: { ...drain, ...options } })).verdict;
+  const decide = await deciding(dump, { spreadLevel: 'region' });
+  const verdict = async (options: object) => (await decide({ options: { ...drain, ...options } })).verdict;
   expect(await verdict({ spreadLevel: 'zone' })).toEqual(['approved', undefined]);
   expect(await verdict({ keepMajority: false })).toEqual(['proposed', ['spread']]);
 });

@@ -29,8 +29,11 @@ const OTHER = { workLimit: 19_000 };
 describe.each(GUARDED)('the stored %s', (name) => {
   const { snapshot, stored, looser } = LIMIT_CASES[name];
 
-  test('outlasts a request that names another option, on every route', async () => {
+  test('holds back a plan that breaks it unless the agent has asked for it, and outlasts another option on every route', async () => {
     const { ask, planned, decided, upload, finishJobs } = await automatic(snapshot, stored);
+    expect(await decided(looser)).toMatchObject({ state: 'proposed', loosened: [roleOf(name).guard] });
+    expect(await decided(looser, AGENT)).toMatchObject({ state: 'approved', loosened: undefined });
+
     const { plan, job } = await planned({});
     const rules = ({ options: { workLimit: _, from: __, ...options } }: typeof plan) => options;
     const requested = await decided(OTHER);
@@ -43,12 +46,6 @@ describe.each(GUARDED)('the stored %s', (name) => {
     await upload({ snapshot, options: OTHER });
     const limits = Object.entries(stored).filter(([option]) => isLimiting(roleOf(option)));
     expect(await ask('GET', '/options')).toEqual({ ...Object.fromEntries(limits), ...OTHER });
-  });
-
-  test('makes a plan that breaks it wait for a person, unless the agent has asked for it', async () => {
-    const { decided } = await automatic(snapshot, stored);
-    expect(await decided(looser)).toMatchObject({ state: 'proposed', loosened: [roleOf(name).guard] });
-    expect(await decided(looser, AGENT)).toMatchObject({ state: 'approved', loosened: undefined });
   });
 
   test('does not hold back a plan that leaves the change unused', async () => {
@@ -89,13 +86,15 @@ const {
 } = LIMIT_CASES;
 
 test('a further budget keeps the stored one, in a plan, a question, a retry and an upload', async () => {
-  const { ask, decided, upload, finishJobs } = await automatic(BUDGETS.snapshot, BUDGETS.stored);
+  const { ask, planned, upload, finishJobs } = await automatic(BUDGETS.snapshot, BUDGETS.stored);
   const options = { budgets: { nodesPerSlot: 1 } };
   const both = { nodesPerSlot: 1, workloadPerSlot: 1 };
-  const { job } = await decided({});
-  const { state, plan } = await decided(options);
+  const { job } = await planned({});
+  const { state, plan } = await planned(options);
   expect([state, plan.slots.length, plan.options.budgets]).toEqual(['approved', 3, both]);
-  expect((await ask('POST', '/reports', { nodesPerSlot: 1 })).plan.options.budgets).toEqual(both);
+  expect((await ask('POST', '/reports', { nodesPerSlot: 1, steps: ['none'] })).plan.options.budgets).toEqual(
+    both,
+  );
   const retry = await ask('POST', `//v1/jobs/${job}/retry`, { options });
   await finishJobs();
   expect((await ask('GET', `//v1/jobs/${retry.id}`)).plan.options.budgets).toEqual(both);

@@ -44,23 +44,26 @@ const PLACES: Record<string, (settings: Settings) => Promise<Plan>> = {
 
 describe.each(Object.entries(PLACES))('%s', (place, plan) => {
   test.each([
-    [{ reserve: 'node-loss' }, { reserve: { nodeLoss: true } }],
-    [{ headroom: 'cpu=10%' }, { headroom: { cpu: '10%' } }],
-    // A plan states the percentage as an amount.
-    [{ minimumSaving: '5%' }, { minimumSaving: { plan: '0.2' } }],
-    [{ drain: 'b,c' }, { drain: { nodes: ['b', 'c'] } }],
     [
-      { excludeNodes: 'b', pack: true },
-      { exclude: { nodes: ['b'] }, keepSpread: false },
+      { reserve: 'node-loss', headroom: 'cpu=10%', minimumSaving: '5%', excludeNodes: 'b', pack: true },
+      {
+        reserve: { nodeLoss: true },
+        headroom: { cpu: '10%' },
+        // A plan states the percentage as an amount.
+        minimumSaving: { plan: '0.2' },
+        exclude: { nodes: ['b'] },
+        keepSpread: false,
+      },
     ],
+    [{ drain: 'b,c' }, { drain: { nodes: ['b', 'c'] } }],
   ])('takes %j', async (short, full) => {
-    expect((await plan(short)).options).toMatchObject(full);
+    expect((await plan({ ...short, workLimit: 1 })).options).toMatchObject(full);
   });
 
   // A deployment stores only the names of nodes to drain.
   if (place !== "a deployment's options")
     test('takes a selector alone as a drain', async () => {
-      const { options } = await plan({ drain: `${TYPE}=size-c` });
+      const { options } = await plan({ drain: `${TYPE}=size-c`, workLimit: 1 });
       expect(options.drain?.nodes).toEqual(['c']);
     });
 });

@@ -62,12 +62,11 @@ test('unneeded parts of a dump are never returned, logged or stored', async () =
     vi.spyOn(console, method).mockImplementation((...parts: unknown[]) => {
       lines.push(JSON.stringify(parts));
     });
-  const good = await (await post('/v1/snapshots', { objects: withCanary(), prices })).text();
-  const bad = await post('/v1/snapshots', { objects: withCanary(), prices: [{ note: 1 }] });
+  const marked = withCanary();
+  const good = await (await post('/v1/snapshots', { objects: marked, prices })).text();
+  const bad = await post('/v1/snapshots', { objects: marked, prices: [{ note: 1 }] });
   const broken = await post('/v1/snapshots', {
-    objects: JSON.parse(
-      JSON.stringify(withCanary()).replaceAll('"containers":[', '"containers":"x","was":['),
-    ),
+    objects: JSON.parse(JSON.stringify(marked).replaceAll('"containers":[', '"containers":"x","was":[')),
   });
   expect([bad.status, broken.status]).toEqual([422, 422]);
   expect(JSON.parse(good)).toHaveProperty('snapshot');

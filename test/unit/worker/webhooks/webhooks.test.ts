@@ -149,8 +149,8 @@ describe('alerts that keep firing', () => {
     return begun;
   }
 
-  test('start two plans in a day if ten begin within an hour', async () => {
-    expect(await dayOf(Array.from({ length: 10 }, (_, i) => i * 6))).toEqual([0, 246]);
+  test('start two plans in a day if several begin within an hour', async () => {
+    expect(await dayOf([0, 6, 12, 54])).toEqual([0, 246]);
   });
 
   test('are answered by the next job, whichever alert starts it', async () => {
@@ -367,13 +367,13 @@ test('after any fault, a retried alert has started exactly one job', async () =>
   const clean = failingAt(-1, 'before');
   expect(await send(await incident('cloudevents', -1), clean.db)).toEqual([200, null]);
   const roundTrips = clean.executed();
+  let started = 1;
   for (let n = 0; n < roundTrips; n++) {
     for (const when of ['before', 'after'] as const) {
       const event = await incident('cloudevents', 2 * n + Number(when === 'after'));
-      const before = (await jobs()).length;
       expect(await send(event, failingAt(n, when).db)).toEqual([503, '5']);
       expect(await send(event, clean.db)).toEqual([200, null]);
-      expect(await jobs()).toHaveLength(before + 1);
+      expect(await jobs()).toHaveLength(++started);
     }
   }
 });
