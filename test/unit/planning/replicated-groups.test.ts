@@ -66,8 +66,10 @@ describe('a majority', () => {
   test('counts a pinned member of another owner under the same budget', async () => {
     const arbiter = (app: string) =>
       statefulSet('arbiter', ['x'], { labels: { app }, annotations: { 'restow.dev/movable': 'false' } });
-    expect((await planned('abcx', [...statefulSet('db', OLD), ...arbiter('db')])).removed).toHaveLength(0);
-    expect((await planned('abcx', [...statefulSet('db', OLD), ...arbiter('other')])).removed).toHaveLength(1);
+    const removed = async (app: string) =>
+      (await planned('abcx', [...statefulSet('db', OLD), ...arbiter(app)], { workLimit: 20_000 })).removed;
+    expect(await removed('db')).toHaveLength(0);
+    expect(await removed('other')).toHaveLength(1);
   });
 
   test('does not bind a Deployment without state', async () => {

@@ -119,9 +119,10 @@ test('a caller stays with its node-local callee, also if the call is unknown', a
       service({ internalTrafficPolicy: 'Local' }),
     ),
   );
-  expect((await plan(dump, ...CALLS)).slots).toMatchObject([{ moves: [{ to: 'a1' }, { to: 'a1' }] }]);
-  expect((await plan(dump, ...CALLS, '--replicas-per-slot', '1')).slots).toEqual([]);
-  expect((await plan(dump)).slots).toEqual([]);
+  const slots = async (...flags: string[]) => (await plan(dump, '--work-limit', '30000', ...flags)).slots;
+  expect(await slots(...CALLS)).toMatchObject([{ moves: [{ to: 'a1' }, { to: 'a1' }] }]);
+  expect(await slots(...CALLS, '--replicas-per-slot', '1')).toEqual([]);
+  expect(await slots()).toEqual([]);
 });
 
 const FREE = ['--prices', file({ trafficPrices: [] })];

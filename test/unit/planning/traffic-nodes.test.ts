@@ -118,7 +118,7 @@ describe("a DaemonSet's calls", () => {
 
   test("count from today's bill under growth beside a drain too", async () => {
     const dump = shipped('b1', 'a1 b1 b2 b3');
-    const found = await plan(dump, ...LOGS, '--drain', 'a2', '--growth', '2');
+    const found = await plan(dump, ...LOGS, '--drain', 'a2', '--growth', '2', '--work-limit', '30000');
     expect(monthly(found.bill.whole.before)).toBe(monthly((await plan(dump, ...LOGS)).bill.whole.before));
   });
 

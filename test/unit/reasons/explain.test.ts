@@ -165,7 +165,7 @@ describe('a node is kept because', () => {
     [
       'a slot may move too few replicas',
       deployment({ replicas: { n1: 2 }, requests: { cpu: 1 } }),
-      { budgets: { replicasPerSlot: 1 }, maxSlots: 1 },
+      { budgets: { replicasPerSlot: 1 }, maxSlots: 1, workLimit: 20_000 },
       [{ rule: 'slot-used', subject: 'maxSlots' }],
     ],
     [

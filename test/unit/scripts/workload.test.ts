@@ -1,8 +1,7 @@
-import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readRequest, workloadCommand } from '../../../client/commands/tools/workload.ts';
 import { drawWorkload } from '../../../src/workloads/draw-workload.ts';
+import { harness } from '../client/commands/harness.ts';
 import { planCommand } from '../client/plan-command.ts';
 
 test('options become the request', () => {
@@ -48,10 +47,13 @@ test.each([
   expect(stderr).toContain(message);
 });
 
-test('runs as a script', () => {
-  const script = join(import.meta.dirname, '../../../bin/restow.js');
-  const run = spawnSync(process.execPath, [script, 'workload', '--kind', 'planted'], { encoding: 'utf8' });
-  expect(run.status).toBe(0);
-  expect(run.stderr).toMatch(/^A placement that costs \d+ per hour exists\.\n$/);
-  expect(JSON.parse(run.stdout).nodes).toHaveLength(12);
+const { restow } = harness();
+
+test('runs as a command', async () => {
+  const { code, out, err } = await restow('workload', '--kind', 'planted');
+  expect([code, err]).toEqual([
+    0,
+    expect.stringMatching(/^A placement that costs \d+ per hour exists\.\s?$/),
+  ]);
+  expect(JSON.parse(out).nodes).toHaveLength(12);
 });

@@ -5,6 +5,7 @@ import { agentConfig } from '../../../../client/agent/config.ts';
 import { Service } from '../../../../client/claims/service.ts';
 import { readExample } from '../../../../scripts/examples/read.ts';
 import { deployment, node } from '../../kubernetes/objects.ts';
+import { solverPool } from '../../server/shared-pool.ts';
 import { startTestServer } from '../../server/test-server.ts';
 import { harness } from '../commands/harness.ts';
 import { MemoryKube } from '../memory-kube.ts';
@@ -20,7 +21,10 @@ const cluster = {
   jwks: { keys: [await exportJWK(publicKey)] },
   rules: [{ claims: { sub: 'agent' }, tenant: 'test', scopes: ['plan', 'execute'] }],
 };
-const server = await startTestServer({ TRUSTED_ISSUERS: JSON.stringify([cluster]) });
+const server = await startTestServer(
+  { TRUSTED_ISSUERS: JSON.stringify([cluster]) },
+  { threads: 1, solverPool },
+);
 afterAll(() => server.stop());
 const key = await server.createKey();
 

@@ -14,6 +14,8 @@ import { run } from '../../../../client/run.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { mixedSnapshot } from '../../../generate/mixed-request.ts';
 import { tinySnapshot } from '../../../generate/tiny-snapshot.ts';
+import { list } from '../../kubernetes/objects.ts';
+import { big, small, web } from '../commands/harness.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-names-'));
 vi.stubEnv('RESTOW_NAMES', join(folder, 'names.json'));
@@ -112,7 +114,8 @@ test('concurrent processes never assign the same pseudonym', () => {
 });
 
 test('a plan for an anonymized snapshot is accepted directly', async () => {
-  const source = ['--objects', join(example, 'objects.json'), '--prices', join(example, 'prices.json')];
+  const source = ['--objects', join(folder, 'dump.json')];
+  writeFileSync(source[1], JSON.stringify(list(big, small, web)));
   const restow = async (...argv: string[]) => {
     let out = '';
     const print = (text: string) => {
@@ -130,7 +133,7 @@ test('a plan for an anonymized snapshot is accepted directly', async () => {
   const file = join(folder, 'plan.json');
   writeFileSync(file, JSON.stringify(plan));
   expect(await restow('check', file, ...source)).toMatchObject({ code: 0 });
-  expect((await restow('verify', file, ...source)).out).toMatch(/compute-a-1 +in use/);
+  expect((await restow('verify', file, ...source)).out).toMatch(/big +in use/);
 });
 
 test('a target gets pseudonyms too', async () => {

@@ -59,8 +59,9 @@ describe('a dump in place of a cluster', () => {
   });
 
   test('gives the same snapshot as JSON and as YAML', async () => {
-    const json = await restow('snapshot', ...source, '-o', 'json');
-    const yaml = await restow('snapshot', ...source, '-o', 'yaml');
+    const dump = join(example, '../gpu/dump.json');
+    const json = await restow('snapshot', dump, '-o', 'json');
+    const yaml = await restow('snapshot', dump, '-o', 'yaml');
     expect(parse(yaml.out)).toEqual(JSON.parse(json.out));
   });
 

@@ -168,7 +168,10 @@ describe('--evacuate', () => {
   test('proves that no fewer moves would do', async () => {
     const workloads = Array.from({ length: 20 }, (_, i) => appOn(`app${i}`, i % 2 ? 'a1 b1' : 'a2 b2'));
     const snapshot = { nodes: zonedNodes('a1 a2 a3 a4 b1 b2 b3 b4'), workloads };
-    const { objective } = await planOf(snapshot, '--evacuate a1,a2,b1,b2 --nodes-per-slot 1');
+    const { objective } = await planOf(
+      snapshot,
+      '--evacuate a1,a2,b1,b2 --nodes-per-slot 1 --work-limit 20000',
+    );
     expect(objective.levels).toContainEqual({ name: 'moves', value: '40', bound: '40', gap: '0' });
   });
 

@@ -15,6 +15,7 @@ import { harness } from '../commands/harness.ts';
 const { file, restow, plan, report } = harness();
 const screen = async (snapshot: Snapshot, ...flags: string[]) =>
   (await restow('plan', file(snapshot), ...flags)).text;
+const BRIEF = ['--work-limit', '30000'];
 const FREE = { ...tiedPair(), disruptionBudgets: [] };
 const AS_PATH = { calls: [], paths: [{ workloads: ['web', 'store'], maxLatencyMicroseconds: 5000 }] };
 const SLOW = 'The moves exceed 1 latency limit while they run: default/web -> default/store.';
@@ -69,7 +70,7 @@ test.each([
 ])('with %j, a split application that the pace holds gets the offer %j', async (goal, flags) => {
   const { workloads, ...rest } = tiedPair({ replicas: { r0a: 1, r1b: 1 } });
   const split = { ...rest, workloads: workloads.with(0, { ...workloads[0], replicas: { r0b: 1, r1a: 1 } }) };
-  const args = [file(split), '--nodes-per-slot', '1', '--work-limit', '30000', ...goal];
+  const args = [file(split), '--nodes-per-slot', '1', ...BRIEF, ...goal];
   expect((await report(...args)).gradualMove).toMatchObject({ flags, limitsMet: 1 });
   expect((await plan(...args, ...flags)).network?.missed).toEqual([]);
 });
@@ -92,11 +93,13 @@ test.each<[string, Partial<Workload>]>([
 });
 
 test('a missed limit leads to a repair, and the agent to its policy', async () => {
-  expect(await screen(tightLimit())).toContain('Meet 1 more limit with --repair: 1 of 1 limits met, 2 moves');
-  expect(await screen(tightLimit(), '--repair')).toContain(
+  expect(await screen(tightLimit(), ...BRIEF)).toContain(
+    'Meet 1 more limit with --repair: 1 of 1 limits met, 2 moves',
+  );
+  expect(await screen(tightLimit(), '--repair', ...BRIEF)).toContain(
     'limit of default/login -> default/db, and this plan fixes that',
   );
-  const { facts } = forAgent(await report(file(tightLimit())), 'automatic');
+  const { facts } = forAgent(await report(file(tightLimit()), ...BRIEF), 'automatic');
   expect(facts.join()).toContain('policy.rebalance: true');
   expect(facts.join()).not.toContain('repair');
 });
@@ -105,7 +108,7 @@ test.each<[string, Partial<Workload>]>([
   ['no plan can help', { movable: false }],
   ['found no allowed moves', { requests: { cpu: 1.5 } }],
 ])('no option is advised where the screen says "%s"', async (said, login) => {
-  const text = await screen(tightLimit(login));
+  const text = await screen(tightLimit(login), ...BRIEF);
   expect(text).toContain(said);
   expect(text).not.toMatch(/--repair|--rebalance|communicationPrice/);
 });

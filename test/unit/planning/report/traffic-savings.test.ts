@@ -137,8 +137,8 @@ describe('topology hints', () => {
   });
 
   test('keep a node where traffic is unknown, and none where it is free', async () => {
-    expect(nodesToRemove(await plan(dump))).toEqual([]);
-    expect(nodesToRemove(await plan(dump, ...CALLS, ...FREE))).toEqual(['c2']);
+    expect(nodesToRemove(await plan(dump, '--work-limit', '30000'))).toEqual([]);
+    expect(nodesToRemove(await plan(dump, ...CALLS, ...FREE, '--work-limit', '30000'))).toEqual(['c2']);
   });
 
   test('are a rule of the checker, except for a plan of an earlier release that warned of them', async () => {
@@ -277,7 +277,7 @@ describe('local routing', () => {
       { annotations: { 'restow.dev/movable': 'false' } },
     );
     const tight = file(dumpOf(machines('a1 a2 b1 b2'), anchors('b2'), full, ...objects));
-    expect(movesOf(await plan(tight, ...CALLS, '--pack'))).toEqual([]);
+    expect(movesOf(await plan(tight, ...CALLS, '--pack', '--work-limit', '30000'))).toEqual([]);
     const cheap = await plan(tight, ...network(call('web', 'api', '1M')), '--pack', '--work-limit', '30000');
     expect([nodesToRemove(cheap), trafficOf(cheap)]).toEqual([['a2'], [50, 63]]);
   });

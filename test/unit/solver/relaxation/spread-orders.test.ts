@@ -273,7 +273,11 @@ test('a workload gives way whose caller must stay near its callee', async () => 
       calls: [{ from: 'api', to: 'db', reach: 'nearest', maxLatencyMicroseconds: 8500 }],
       latency: { pairs },
     },
-    { drain: { nodes: ['n2', 'n3'] }, openable: [{ ...node('new', places[0], 0.12), count: 1 }] },
+    {
+      drain: { nodes: ['n2', 'n3'] },
+      openable: [{ ...node('new', places[0], 0.12), count: 1 }],
+      workLimit: 30_000,
+    },
   );
   expect([found.unmet, gaveWay(found)]).toEqual([[], ['node']]);
 });

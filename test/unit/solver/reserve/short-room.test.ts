@@ -43,7 +43,12 @@ describe('the loss of a node that strands one pod', () => {
 
   test('passes its allowance to the new node that replaces it, and to no other', async () => {
     const openable = [{ ...node('cheap', 8, 1.5), count: 2 }];
-    const made = await plan(snapshot, { ...options, openable, keep: { nodes: ['s1', 's2'] } });
+    const made = await plan(snapshot, {
+      ...options,
+      workLimit: 20_000,
+      openable,
+      keep: { nodes: ['s1', 's2'] },
+    });
     expect([nodesToRemove(made), made.opened?.length]).toEqual([['large'], 1]);
     expect(made.facts).toEqual({ replacesShortRoom: true });
     const twice = { ...snapshot, nodes: [...snapshot.nodes, node('full', 8, 2)] };
@@ -52,7 +57,9 @@ describe('the loss of a node that strands one pod', () => {
       app('db', '7500m', { full: 1 }),
       ...snapshot.workloads.slice(1),
     ];
-    expect((await check(twice, await plan(twice, { ...options, openable }))).violations).toEqual([]);
+    expect(
+      (await check(twice, await plan(twice, { ...options, workLimit: 20_000, openable }))).violations,
+    ).toEqual([]);
   });
 });
 

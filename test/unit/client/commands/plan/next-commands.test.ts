@@ -27,7 +27,8 @@ async function suggested(...argv: string[]): Promise<string[][]> {
 }
 
 const firstWorkload = memoized(
-  async (input: string) => (await plan(input, '--max-moves=0', '--strategy=heuristic')).placement[0].workload,
+  async (input: string) =>
+    (await plan(input, '--max-moves=0', '--strategy=heuristic', '--work-limit=1')).placement[0].workload,
 );
 
 test.each(
@@ -38,7 +39,7 @@ test.each(
 )(
   'the commands suggested for %s with at most %s moves keep its cluster and safeguards',
   async (input, moves) => {
-    const config = file({ workLimit: 20_000, steps: 'none', replicasPerSlot: 2 }, 'my settings.json');
+    const config = file({ workLimit: 2_000, steps: 'none', replicasPerSlot: 2 }, 'my settings.json');
     const workload = await firstWorkload(input);
     const own = [
       input,
@@ -115,7 +116,7 @@ test('Karpenter removes the nodes that it replaces', async () => {
     machine('a', 'm5.4xlarge', { 'karpenter.sh/nodepool': 'main' }),
     deployment('web', ['a']),
   );
-  const [, apply] = await suggested(file(dump), '--catalog', '--steps=none');
+  const [, apply] = await suggested(file(dump), '--catalog', '--steps=none', '--work-limit=20000');
   expect(apply.join(' ')).toBe('restow apply plan.json --open karpenter --emptied karpenter');
 });
 

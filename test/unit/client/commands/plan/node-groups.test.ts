@@ -35,7 +35,7 @@ test.each([
 ])('a minimum from %s holds, also for empty nodes', async (_, objects, flags) => {
   for (const pods of [apps(), deployment('one', ['n1'])]) {
     const dump = file(list(workers({ [GROUP]: 'web' }), pods, objects));
-    const result = await plan(dump, ...flags);
+    const result = await plan(dump, ...flags, '--work-limit', '20000');
     expect(nodesToRemove(result)).toHaveLength(1);
     expect((await restow('check', file(result), dump)).code).toBe(0);
   }
@@ -52,11 +52,13 @@ const kubeconfig = served(({ url = '' }, response) => {
 });
 
 test('a live cluster gets a budget of 10 % of its nodes, and its minimums', async () => {
-  expect((await plan('--kubeconfig', kubeconfig)).options).toMatchObject({
+  expect((await plan('--kubeconfig', kubeconfig, '--work-limit', '1')).options).toMatchObject({
     budgets: { nodesPerSlot: 1 },
     pools: [{ minimum: 3 }],
   });
-  expect((await plan('--kubeconfig', kubeconfig, '--nodes-per-slot', '100%')).options.budgets).toEqual({
+  expect(
+    (await plan('--kubeconfig', kubeconfig, '--nodes-per-slot', '100%', '--work-limit', '1')).options.budgets,
+  ).toEqual({
     nodesPerSlot: 4,
   });
 });
