@@ -27,6 +27,7 @@ import { bestOf, offer, type State, withoutSurcharges } from './state.ts';
 import { Adjustment } from './swaps/adjustment.ts';
 import { smallnessOf } from './swaps/exchange-stage.ts';
 import { Fleets } from './swaps/fleets.ts';
+import { lacksMargin } from './swaps/reserve-repair.ts';
 import { EXCHANGES, SHORT_SEARCH } from './tuning.ts';
 
 /** An earlier plan no longer fits if a smaller share of its moves holds. */
@@ -73,6 +74,8 @@ export function* resume(problem: Problem, state: State): Task<void> {
     if (spare.has(name) && problem.reserve?.spareable[node]) packing.setOpen(node, true);
   const annealing = new Annealing(packing, true);
   if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY))) return;
+  // The earlier moves would empty nodes that must now stay. Only a run under way keeps them.
+  if (lacksMargin(packing) && (from.gapPpm ?? 0) < REPAIR_ONLY_PPM) return;
   // A small node and a few swaps cost less than the spare nodes that the end state would add.
   function* secure(): Task<boolean> {
     const unused = [...problem.price.keys()]

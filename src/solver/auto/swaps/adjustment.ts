@@ -6,7 +6,7 @@ import { openKept } from '../packing/open-close.ts';
 import { Packing } from '../packing/packing.ts';
 import { replicasOf } from '../packing/replicas.ts';
 import { guidingAlpha, type State } from '../state.ts';
-import { ReserveRepair } from './reserve-repair.ts';
+import { lacksMargin, ReserveRepair } from './reserve-repair.ts';
 import { Swaps } from './swaps.ts';
 
 /** Of each level of the annealing. */
@@ -64,7 +64,7 @@ export class Adjustment {
       this.#repair.reset();
       const isRepaired = yield* this.#repair.run(PATIENCE);
       yield this.#repair.takeWork();
-      if (isRepaired || left === 0) return isRepaired;
+      if (isRepaired || left === 0 || lacksMargin(packing)) return isRepaired;
       const pull = new Float64Array(problem.nodes);
       const emptiest = open.members.filter((node) => hosted[node] > 0);
       emptiest.sort((a, b) => packing.roomOn(b) - packing.roomOn(a) || a - b);

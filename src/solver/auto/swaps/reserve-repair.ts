@@ -3,7 +3,15 @@ import { rowsOf } from '../../core/schedule.ts';
 import type { Task } from '../../core/task.ts';
 import { spareNodes } from '../../objective/end-state.ts';
 import { failureOf, type Stranding, startOf, strandingOf } from '../../reserve/acceptance.ts';
-import { isOutage, lossAt, podsOf, type ReservedProblem, type Scenario } from '../../reserve/scenarios.ts';
+import { lackIn, marginRowsOf } from '../../reserve/outage-margin.ts';
+import {
+  hasReserve,
+  isOutage,
+  lossAt,
+  podsOf,
+  type ReservedProblem,
+  type Scenario,
+} from '../../reserve/scenarios.ts';
 import { type Order, Simulation } from '../../reserve/simulation.ts';
 import { pick } from '../packing/index-set.ts';
 import type { Packing } from '../packing/packing.ts';
@@ -43,6 +51,13 @@ const FRESH = { orders: 48, share: 0.01 };
 /** Times that a plan which fails in fresh orders is repaired further. */
 const MOST_RETESTS = 2;
 
+/** Whether a packing's nodes lack the margin for an outage, which no move changes. */
+export function lacksMargin({ problem, open }: Packing): boolean {
+  if (!hasReserve(problem)) return false;
+  const staying = [...problem.kept.keys()].filter((node) => problem.kept[node] || open.has(node));
+  return marginRowsOf(problem).some((row) => lackIn(row, staying) > 0);
+}
+
 /** Repairs the reserve of a packing without adding room: shifts and swaps replicas, judged by the scenarios that fail. */
 export class ReserveRepair {
   readonly #problem: ReservedProblem;
@@ -79,10 +94,14 @@ export class ReserveRepair {
   /** @param patience swaps to try, to which each repaired batch of scenarios adds. @returns whether all scenarios succeed */
   *run(patience: number): Task<boolean> {
     const { random } = this.#packing;
+    if (lacksMargin(this.#packing)) return false;
     let left = patience;
     while (this.#pending(0) > 0 || this.#watchFailures(WATCHED_AT_ONCE)) {
       this.#pending(Infinity);
-      for (let failing = this.#adoptLastRuns(); failing.length > 0;) {
+      let failing = this.#adoptLastRuns();
+      // A failure without a shortfall uses up no patience, and would be found again for ever.
+      if (failing.length === 0) return false;
+      while (failing.length > 0) {
         const result = this.#trySwap(pick(random, failing), failing);
         this.#packing.evaluations += 3;
         left -= STRAIN[result];

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { check, plan, report } from '../../../../client/library.ts';
+import { startFrom } from '../../../../src/model/options/from.ts';
 import { nodesToRemove } from '../../../../src/model/plan/removable.ts';
 import { emptiedSparesText } from '../../../../src/planning/report/emptied-spares.ts';
 import { proofText } from '../../../../src/planning/report/proof-text.ts';
@@ -67,6 +68,24 @@ describe('a fleet that has just the margin', async () => {
     const drained = await plan(snapshotOf(tight), { reserve, drain: { nodes }, openable: twinsOf(tight, 1) });
     expect(drained.unmet).toEqual([]);
     expect(fleetAfter(tight, drained).hosts).toHaveLength(tight.hosts.length);
+  });
+});
+
+describe('an earlier plan whose margin new pods have taken', async () => {
+  const fleet = drawSettled(17, { nodes: 24, load: 0.4 });
+  const from = startFrom(await plan(snapshotOf(fleet), { reserve }));
+  const on = fleet.hosts.slice(0, 4).map(({ name }) => name);
+  const grown = { ...fleet, apps: [...fleet.apps, { name: 'new', need: [500, 500], on }] };
+
+  test('empties no node that must stay', async () => {
+    const made = await plan(snapshotOf(grown), { reserve, from });
+    expect([nodesToRemove(made).length, made.reserve?.nodes]).toEqual([4, []]);
+    expect(made.objective.moves).toBe(floorOf(grown, made));
+  });
+
+  test('keeps further nodes where only its repair is asked for', async () => {
+    const made = await plan(snapshotOf(grown), { reserve, from: { ...from, gapPpm: 1_000_000 } });
+    expect(nodesToRemove(made)).toHaveLength(4);
   });
 });
 
