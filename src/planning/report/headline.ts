@@ -231,12 +231,17 @@ function whyNothing(figures: Figures): string {
   const optional = (['move-price', 'other'] as const).find((each) => byKind.has(each));
   const also =
     optional && optional !== kind ? `, and ${keeperOf(optional)} ${byKind.get(optional)?.length}` : '';
-  // Each of these nodes could go alone, so their number can exceed the one that `staying` gives for the room.
-  const overstates = kind === 'other' && length > (figures.staying?.reserve?.nodes ?? Infinity);
-  const kept = overstates
-    ? 'the nodes whose pods fit elsewhere'
+  const kept = overstatesRoom(figures, kind, length)
+    ? FITTING
     : keptText(length, free.length, reasons.length);
   return `${keeperOf(kind)} ${kept}${also}`;
+}
+
+const FITTING = 'the nodes whose pods fit elsewhere';
+
+/** Each such node could go alone, so their number can exceed the one that `staying` gives for the room. */
+function overstatesRoom({ staying }: Figures, reasonCode: string, nodes: number): boolean {
+  return reasonCode === 'other' && nodes > (staying?.reserve?.nodes ?? Infinity);
 }
 
 /** What keeps the nodes whose pods would fit elsewhere. */

@@ -30,7 +30,10 @@ export class SqliteObject extends DurableObject {
     if (/^\s*(ALTER|CREATE|DROP)\b/im.test(text)) this.#tables = undefined;
     const cursor = sql.exec(text, ...(params ?? []).map(toParameter));
     const columns = cursor.columnNames;
-    const rows = cursor.raw().toArray().map((row) => row.map(toCell));
+    const rows = cursor
+      .raw()
+      .toArray()
+      .map((row) => row.map(toCell));
     const results = wantsColumns
       ? { columns, rows }
       : rows.map((row) => Object.fromEntries(row.map((cell, index) => [columns[index], cell])));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Move } from '../../../../src/model/plan.ts';
+import type { Move } from '../../../../src/model/plan.ts';
 import { nodesOf, violations, workloadOf } from './shorthand.ts';
 
 const snapshot = {
