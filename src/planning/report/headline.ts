@@ -231,17 +231,14 @@ function whyNothing(figures: Figures): string {
   const optional = (['move-price', 'other'] as const).find((each) => byKind.has(each));
   const also =
     optional && optional !== kind ? `, and ${keeperOf(optional)} ${byKind.get(optional)?.length}` : '';
-  const kept = overstatesRoom(figures, kind, length)
-    ? FITTING
-    : keptText(length, free.length, reasons.length);
-  return `${keeperOf(kind)} ${kept}${also}`;
+  const kept = keptText(length, free.length, reasons.length);
+  return `${keeperOf(kind)} ${unlessOverstated(kept, figures, kind, length)}${also}`;
 }
 
-const FITTING = 'the nodes whose pods fit elsewhere';
-
-/** Each such node could go alone, so their number can exceed the one that `staying` gives for the room. */
-function overstatesRoom({ staying }: Figures, reasonCode: string, nodes: number): boolean {
-  return reasonCode === 'other' && nodes > (staying?.reserve?.nodes ?? Infinity);
+/** Each node with the reason `other` could go alone, so their number can exceed the one that `staying` gives for the room. */
+function unlessOverstated(text: string, { staying }: Figures, reasonCode: string, nodes: number): string {
+  const overstates = reasonCode === 'other' && nodes > (staying?.reserve?.nodes ?? Infinity);
+  return overstates ? 'the nodes whose pods fit elsewhere' : text;
 }
 
 /** What keeps the nodes whose pods would fit elsewhere. */
