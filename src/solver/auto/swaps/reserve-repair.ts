@@ -3,16 +3,10 @@ import { rowsOf } from '../../core/schedule.ts';
 import type { Task } from '../../core/task.ts';
 import { spareNodes } from '../../objective/end-state.ts';
 import { failureOf, type Stranding, startOf, strandingOf } from '../../reserve/acceptance.ts';
-import { lackIn, marginRowsOf } from '../../reserve/outage-margin.ts';
-import {
-  hasReserve,
-  isOutage,
-  lossAt,
-  podsOf,
-  type ReservedProblem,
-  type Scenario,
-} from '../../reserve/scenarios.ts';
-import { type Order, Simulation } from '../../reserve/simulation.ts';
+import { fleetMargin, lackIn } from '../../reserve/outage-margin.ts';
+import type { Order } from '../../reserve/pod-order.ts';
+import { isOutage, lossAt, podsOf, type ReservedProblem, type Scenario } from '../../reserve/scenarios.ts';
+import { Simulation } from '../../reserve/simulation.ts';
 import { pick } from '../packing/index-set.ts';
 import type { Packing } from '../packing/packing.ts';
 import type { Swaps } from './swaps.ts';
@@ -52,10 +46,13 @@ const FRESH = { orders: 48, share: 0.01 };
 const MOST_RETESTS = 2;
 
 /** Whether a packing's nodes lack the margin for an outage, which no move changes. */
-export function lacksMargin({ problem, open }: Packing): boolean {
-  if (!hasReserve(problem)) return false;
-  const staying = [...problem.kept.keys()].filter((node) => problem.kept[node] || open.has(node));
-  return marginRowsOf(problem).some((row) => lackIn(row, staying) > 0);
+export function lacksMargin(packing: Packing): boolean {
+  const staying = stayingNodes(packing);
+  return fleetMargin(packing.problem).some((row) => lackIn(row, staying) > 0);
+}
+
+function stayingNodes({ problem: { kept }, open }: Packing): number[] {
+  return [...kept.keys()].filter((node) => kept[node] || open.has(node));
 }
 
 /** Repairs the reserve of a packing without adding room: shifts and swaps replicas, judged by the scenarios that fail. */
@@ -84,10 +81,8 @@ export class ReserveRepair {
   /** Takes over the nodes and the placement of the packing. */
   reset(moveCost = MOVE_COST): void {
     this.#moveCost = moveCost;
-    const { open, node } = this.#packing;
-    const { kept } = this.#problem;
-    for (const replica of node.keys()) this.#follow(replica);
-    this.#simulation.setNodes([...kept.keys()].filter((one) => kept[one] || open.has(one)));
+    for (const replica of this.#packing.node.keys()) this.#follow(replica);
+    this.#simulation.setNodes(stayingNodes(this.#packing));
     this.#watched = [];
   }
 

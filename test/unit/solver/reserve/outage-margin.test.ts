@@ -83,6 +83,14 @@ describe('an earlier plan whose margin new pods have taken', async () => {
     expect(made.objective.moves).toBe(floorOf(grown, made));
   });
 
+  test('empties no node that the margin of waiting pods keeps', async () => {
+    const { workloads, nodes } = snapshotOf(fleet);
+    const waiting = { name: 'new', requests: { cpu: '500m', memory: '500Mi' }, replicas: [], pending: 4 };
+    const made = await plan({ nodes, workloads: [...workloads, waiting] }, { reserve, keepRoom: true, from });
+    expect([nodesToRemove(made).length, made.reserve?.nodes]).toEqual([4, []]);
+    expect(made.objective.moves).toBe(floorOf(fleet, made));
+  });
+
   test('keeps further nodes where only its repair is asked for', async () => {
     const made = await plan(snapshotOf(grown), { reserve, from: { ...from, gapPpm: 1_000_000 } });
     expect(nodesToRemove(made)).toHaveLength(4);
