@@ -1,5 +1,4 @@
 import { eq, type SQL, sql } from 'drizzle-orm';
-import { chunk } from './chunk.ts';
 import { decompress } from './compression.ts';
 import { matching } from './rows.ts';
 import { askedBodies, plans } from './schema/plans.ts';
@@ -61,10 +60,11 @@ export interface NewPlan {
 /** Statements that store a plan, for one batch; null when it is too large. Of two writers at once the first one's id stays. */
 export function insertPlan({ db, tenant }: TenantStore, plan: NewPlan): [Statement, ...Statement[]] | null {
   const { id, questionDigest, createdAt, json } = plan;
-  if (chunk(json).length > MAX_CHUNKS) return null;
+  const pieces = insertText({ db, tenant }, { questionDigest }, json);
+  if (pieces.length > MAX_CHUNKS) return null;
   return [
     db.insert(plans).values({ id, tenant, questionDigest, createdAt }).onConflictDoNothing(),
-    ...insertText({ db, tenant }, { questionDigest }, json),
+    ...pieces,
   ];
 }
 

@@ -20,28 +20,21 @@ export function enumerate(
   const isSpent = (): boolean => layout.work > limit;
   const seen = new Set<string>();
   layout.isOrderSensitive = false;
-  const extend = (made: string): void => {
-    seen.add(made);
+  const extend = (made: readonly number[]): void => {
+    seen.add(made.join());
     if (!visit(isSpent)) return;
     for (let group = 0; group < problem.groups; group++)
       for (let target = 0; target < problem.nodes && state.left[group] > 0 && !isSpent(); target++) {
-        const next = withMove(made, group * problem.nodes + target);
+        const next = [...made, group * problem.nodes + target].sort((a, b) => a - b);
         layout.evaluations += 20;
-        if (seen.has(next) || !layout.move(group, target)) continue;
+        if (seen.has(next.join()) || !layout.move(group, target)) continue;
         extend(next);
         layout.rollBack(layout.changes.length - 1);
       }
   };
-  extend('');
+  extend([]);
   // Moves that are allowed only together, such as a swap on a resource that is not transient, were not tried.
   const isSerial =
     problem.transient.every(Boolean) && !hasLatencyLimits(problem) && !problem.routing?.loads.length;
   return isSerial && !layout.isOrderSensitive && !isSpent();
-}
-
-/** A set of moves is a text with two characters for each move's number, in ascending order. */
-function withMove(made: string, move: number): string {
-  let at = 0;
-  while (at < made.length && (made.charCodeAt(at) << 16) + made.charCodeAt(at + 1) < move) at += 2;
-  return made.slice(0, at) + String.fromCharCode(move >> 16, move & 0xffff) + made.slice(at);
 }
