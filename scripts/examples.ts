@@ -7,7 +7,13 @@ import { join } from 'node:path';
 import { clusterObjects, clusterPrices } from './examples/cluster.ts';
 import { formatJson, formatList } from './examples/format.ts';
 import { EXAMPLES, EXAMPLES_FOLDER, GENERATED } from './examples/read.ts';
-import { checkExample, planExample, reasonsExample, scoresExample } from './examples/solve.ts';
+import {
+  checkExample,
+  comparisonExample,
+  planExample,
+  reasonsExample,
+  scoresExample,
+} from './examples/solve.ts';
 
 const check = process.argv.includes('--check');
 
@@ -27,6 +33,7 @@ for (const name of EXAMPLES) {
   if (name !== 'hand') continue;
   // The API's description shows these answers as well.
   put(`${name}/check.json`, formatJson(checkExample(name, plan)));
+  put(`${name}/comparison.json`, formatJson(comparisonExample(name, plan)));
   put(`${name}/scores.json`, formatJson(scoresExample(name, plan)));
   put(`${name}/reasons.json`, formatJson(await reasonsExample(name)));
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadHighs } from '../../server/highs.ts';
+import { comparePlans } from '../../src/comparisons/compare-plans.ts';
 import { answerCheck } from '../../src/model/check/answer.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { scorePlaces } from '../../src/model/score-places.ts';
@@ -46,6 +47,12 @@ export function checkExample(name: ExampleName, { slots }: Plan) {
   const { snapshot, options } = readExample(name);
   const moves = { slots: slots.map((slot) => ({ moves: slot.moves })) };
   return answerCheck(snapshot, options, moves);
+}
+
+/** The response of POST /v1/comparisons for no moves, and for those of an example's plan. */
+export function comparisonExample(name: ExampleName, { slots }: Plan): ReturnType<typeof comparePlans> {
+  const { snapshot, options } = readExample(name);
+  return comparePlans(snapshot, options, { slots: [] }, { slots: slots.map(({ moves }) => ({ moves })) });
 }
 
 /** The response of POST /v1/scores for the moves of an example's plan. */

@@ -1,4 +1,5 @@
 import check from '../../../examples/hand/check.json' with { type: 'json' };
+import comparison from '../../../examples/hand/comparison.json' with { type: 'json' };
 import plan from '../../../examples/hand/plan.json' with { type: 'json' };
 import reasons from '../../../examples/hand/reasons.json' with { type: 'json' };
 import scores from '../../../examples/hand/scores.json' with { type: 'json' };
@@ -11,6 +12,7 @@ export const example = {
   /** A check needs only the plan's moves. */
   moves: { slots: plan.slots.map(({ moves }) => ({ moves })) },
   check,
+  comparison,
   scores,
   explanation: { plan, ...reasons },
 };

@@ -11,14 +11,6 @@ import { example } from '../openapi/examples.ts';
 import { jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
-const STAYING = { slots: [] };
-const COMPARED = comparePlans(
-  example.snapshot,
-  {},
-  STAYING,
-  example.moves as Parameters<typeof comparePlans>[3],
-);
-
 /** POST /v1/comparisons. */
 export function comparisons(
   app: OpenAPIHono<AppEnv>,
@@ -39,12 +31,12 @@ export function comparisons(
         body: jsonBody(ComparisonRequest, {
           kind: 'plans',
           snapshot: example.snapshot,
-          first: STAYING,
+          first: { slots: [] },
           second: example.moves,
         }),
       },
       responses: {
-        200: jsonResponse('The second input compared with the first.', Comparison, COMPARED),
+        200: jsonResponse('The second input compared with the first.', Comparison, example.comparison),
       },
     },
     async (context) => {
