@@ -1,7 +1,8 @@
 /** Each figure of a report is that of the plan with the flags that it names. */
 import { DEFAULT_WORK_LIMIT } from '../../../src/model/options.ts';
 import type { Plan } from '../../../src/model/plan.ts';
-import type { FigureLimit, Report } from '../../../src/planning/report/format.ts';
+import type { FigureLimit } from '../../../src/planning/report/format/resilience.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
 import { type Asked, Refusal, type Routes } from './routes.ts';
 
 const HOURS_PER_MONTH = 730;

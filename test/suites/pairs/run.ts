@@ -1,60 +1,27 @@
 /**
  * `npm run suite -- pairs [KEY…]` plans pairs of settings, and tests the laws of `laws.ts`. Some pairs also go through
  * every route, and some have each figure of their report planned again. A key such as "dump drain:zone+restarts" gets
- * all three tests.
+ * all three tests. Each core takes a shard of the requests.
  */
-import { parseArgs } from 'node:util';
-import { firstShare, inTier } from '../../../scripts/test-tiers.ts';
-import { random } from '../../generate/random.ts';
-import { wrongFigures } from './figures.ts';
-import { brokenLaws } from './laws.ts';
-import { allPairs, type Request, requestNamed } from './requests.ts';
-import { Routes } from './routes.ts';
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 
-/** These once broke a law. */
-const KNOWN = {
-  laws: [
-    'clouds repair+reserve:cloud+savingCurve',
-    'clouds growth',
-    'dump localRouting',
-    'dump growth+localRouting',
-  ],
-  routes: ['clouds drain:zone', 'dump drain:zone+restarts', 'region evacuate:zone+catalog'],
-  figures: ['dump', 'dump reserve:none', 'dump drain:zone+restarts'],
-};
-/** How many drawn pairs each test gets. */
-const COUNTS = { laws: Infinity, routes: 150, figures: 20 };
-/** The quick tier has this share of the drawn pairs, beside the known ones. */
-const QUICK_SHARE = 1 / 20;
+/** Each shard has a server, and plans the single settings again, so more of them gain little. */
+const MOST_SHARDS = 4;
 
-const { values, positionals: keys } = parseArgs({
-  allowPositionals: true,
-  options: { seed: { type: 'string', default: '1' }, only: { type: 'string', default: '' } },
-});
-const routes = new Routes();
-const TESTS = {
-  laws: brokenLaws,
-  routes: (request: Request) => routes.differences(request),
-  figures: (request: Request) => wrongFigures(routes, request),
-};
-const drawn = random(Number(values.seed)).shuffled(allPairs());
+const shards = Math.min(availableParallelism(), MOST_SHARDS);
 const tally = { passed: 0, failed: 0 };
 
-for (const name of (['laws', 'routes', 'figures'] as const).filter((each) => each.includes(values.only))) {
-  const sample = [
-    ...inTier(KNOWN[name], () => true).map(requestNamed),
-    ...inTier(drawn.slice(0, COUNTS[name]), firstShare(QUICK_SHARE)),
-  ];
-  const requests = keys.length > 0 ? keys.map(requestNamed) : sample;
-  for (const request of requests) {
-    const faults = await TESTS[name](request).catch((error: Error) => [
-      `fails: ${error.message.slice(0, 400)}`,
-    ]);
-    tally[faults.length > 0 ? 'failed' : 'passed']++;
-    for (const fault of faults) console.log(`FAILED ${name}, ${request.key}: ${fault}`);
-  }
-  console.log(`ok ${name}: ${requests.length} requests`);
+async function runShard(shard: number): Promise<void> {
+  const args = ['--shard', String(shard), '--shards', String(shards), ...process.argv.slice(2)];
+  const child = fork(join(import.meta.dirname, 'shard.ts'), args);
+  child.on('message', (outcome: keyof typeof tally) => tally[outcome]++);
+  const [status] = await once(child, 'close');
+  if (status !== 0) tally.failed++;
 }
-await routes.stop();
+
+await Promise.all(Array.from({ length: shards }, (_, shard) => runShard(shard)));
 console.log(`${tally.passed} passed, ${tally.failed} failed`);
 process.exitCode = tally.failed > 0 ? 1 : 0;
