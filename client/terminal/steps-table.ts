@@ -1,7 +1,8 @@
 /** The steps that save, as rows of the first screen. A row has its whole saving and all its flags, so it can be copied. */
 
 import { counted } from '../../src/model/values/counted.ts';
-import type { Effects, Report, Step } from '../../src/planning/report/format.ts';
+import type { Effects, Step } from '../../src/planning/report/format/steps.ts';
+import type { Report } from '../../src/planning/report/format.ts';
 import { savingQualifier } from '../../src/planning/report/price-setting.ts';
 import type { ShortReport } from '../../src/planning/report/short-report.ts';
 import { replacedText } from '../../src/planning/report/stated-flags.ts';

@@ -5,7 +5,8 @@ import type { Plan } from '../../../src/model/plan.ts';
 import type { PlanRequest } from '../../../src/model/read-request.ts';
 import { memoized } from '../../../src/model/values/memoized.ts';
 import type { Offers } from '../../../src/planning/alternatives.ts';
-import type { Report, Step } from '../../../src/planning/report/format.ts';
+import type { Step } from '../../../src/planning/report/format/steps.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
 import {
   completeReport,
   reportOn,

@@ -1,7 +1,8 @@
 /** Guesses without a search which steps of a report would save most. */
 
 import type { Solved } from '../solve-request.ts';
-import type { Report, Step, StepId } from './format.ts';
+import type { Step, StepId } from './format/steps.ts';
+import type { Report } from './format.ts';
 import { openSteps } from './steps.ts';
 import { monthlyAmount } from './wording.ts';
 

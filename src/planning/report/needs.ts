@@ -1,7 +1,7 @@
 /** What a step needs before it can be planned or applied. */
 
 import { MIN_HISTORY_DAYS } from '../right-sizing/recommendations.ts';
-import type { Need, Step } from './format.ts';
+import type { Need, Step } from './format/steps.ts';
 import { type Reader, settingNames } from './setting-names.ts';
 
 type Named = (...words: string[]) => string;

@@ -7,7 +7,8 @@ import { rentedSpares } from '../../model/plan/spares.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { cordonedNodes } from '../broken-nodes.ts';
 import { undrainedNodes } from '../drain/obstacles.ts';
-import type { Next, Report, Step } from './format.ts';
+import type { Step } from './format/steps.ts';
+import type { Next, Report } from './format.ts';
 import { isKarpenter } from './step-rules.ts';
 import { refusedPods } from './what-if.ts';
 

@@ -7,7 +7,7 @@ import { levelsWithinMargin, priceLevel } from '../../model/options/objective.ts
 import type { Level, Plan } from '../../model/plan.ts';
 import { type PlanRequest, readBaseRequest } from '../../model/read-request.ts';
 import type { Solve, Solved } from '../solve-request.ts';
-import type { FigureLimit } from './format.ts';
+import type { FigureLimit } from './format/resilience.ts';
 import { roughly } from './wording.ts';
 
 /** Beyond this gap, a longer search may change a figure by more than a reader expects of an estimate. */

@@ -7,7 +7,7 @@ import { counted } from '../../model/values/counted.ts';
 import { unweighedTraffic } from '../unweighed-traffic.ts';
 import { policyAim } from './calls.ts';
 import { sparedRestartsText } from './downtime.ts';
-import type { Step } from './format.ts';
+import type { Step } from './format/steps.ts';
 import { type Reader, settingNames } from './setting-names.ts';
 import { CENT, monthlyAmount, percent, roughly } from './wording.ts';
 

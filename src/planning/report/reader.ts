@@ -3,7 +3,8 @@
 import { rankOf } from '../../model/findings/lookup.ts';
 import { undrainedNodes } from '../drain/obstacles.ts';
 import { obstacleText } from './drain.ts';
-import type { Next, Report, Step } from './format.ts';
+import type { Step } from './format/steps.ts';
+import type { Next, Report } from './format.ts';
 import { headlineOf } from './headline.ts';
 import { needsFields } from './needs.ts';
 import { recommendedStep } from './next.ts';

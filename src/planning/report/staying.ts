@@ -3,7 +3,8 @@
 import { goalOf } from '../../model/options/goals.ts';
 import type { Plan } from '../../model/plan.ts';
 import { outageLevels, type PlaceLevel } from '../../model/snapshot/reserve.ts';
-import type { Report, ReportNode, Size, Step } from './format.ts';
+import type { Step } from './format/steps.ts';
+import type { Report, ReportNode, Size } from './format.ts';
 import { isPartialDump, KEEPERS } from './headline.ts';
 import { savingQualifier } from './price-setting.ts';
 import { type Advised, adviceNames } from './stated-flags.ts';

@@ -1,7 +1,7 @@
 import type { Plan } from '../../model/plan.ts';
 import type { PlanRequest } from '../../model/read-request.ts';
 import type { Solve, Solved } from '../solve-request.ts';
-import type { Step, StepId, StepOptions } from './format.ts';
+import type { Step, StepId, StepOptions } from './format/steps.ts';
 import type { KnownNeed } from './needs.ts';
 
 export interface StepRule {

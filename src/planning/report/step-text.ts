@@ -1,7 +1,8 @@
 /** What views say about the steps of a report. */
 
 import { formatMoney, signedMoney } from '../../model/decimal.ts';
-import type { Report, Step } from './format.ts';
+import type { Step } from './format/steps.ts';
+import type { Report } from './format.ts';
 import { type Reader, settingNames } from './setting-names.ts';
 
 /** Every view that states a step's saving adds this sentence. Empty if the saving has no condition. */

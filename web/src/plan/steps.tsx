@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
-import type { Report, Step } from '../../../src/planning/report/format.ts';
+import type { Step } from '../../../src/planning/report/format/steps.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
 import { shownGap } from '../../../src/planning/report/proof-text.ts';
 import { stepsFor } from '../../../src/planning/report/reader.ts';
 import { settingNames } from '../../../src/planning/report/setting-names.ts';

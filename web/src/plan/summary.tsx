@@ -9,7 +9,8 @@ import { sentence } from '../../../src/model/values/prose.ts';
 import { crossings, policyAim, roundTripText } from '../../../src/planning/report/calls.ts';
 import { downtimeText, sparedRestartsText } from '../../../src/planning/report/downtime.ts';
 import { findingsOf, type RiskEntry, riskEntries } from '../../../src/planning/report/findings.ts';
-import type { Report, Risk, Step } from '../../../src/planning/report/format.ts';
+import type { Step } from '../../../src/planning/report/format/steps.ts';
+import type { Report, Risk } from '../../../src/planning/report/format.ts';
 import { latencyObstacles, latencyRemedies } from '../../../src/planning/report/keep-latency.ts';
 import { withLabels } from '../../../src/planning/report/page-phrases.ts';
 import {
