@@ -3,6 +3,7 @@
 import { ReadError } from '../../../src/input/read-error.ts';
 import { likelyMachine } from '../../../src/kubernetes/groups/hardware.ts';
 import { hardwareOfSnapshot } from '../../../src/kubernetes/groups/inventory.ts';
+import { builtInType } from '../../../src/kubernetes/machines/built-in.ts';
 import { folded } from '../../../src/kubernetes/machines/names.ts';
 import { normalizeCapacityType } from '../../../src/kubernetes/objects/capacity-type.ts';
 import type { ClusterNode } from '../../../src/kubernetes/objects/node.ts';
@@ -12,7 +13,7 @@ import { DEFAULT_CURRENCY, type Snapshot } from '../../../src/model/snapshot.ts'
 import { noPriceMatches } from '../../../src/planning/price-mistakes.ts';
 import type { PriceBook } from '../../../src/prices/format.ts';
 import { settle } from '../../../src/prices/readings.ts';
-import { matchingRows, normalizeOs, PLACE_FIELDS, pricedRows } from '../../../src/prices/rows.ts';
+import { matches, matchingRows, normalizeOs, PLACE_FIELDS, pricedRows } from '../../../src/prices/rows.ts';
 import { payable } from '../../../src/prices/sustained-use.ts';
 import { namedPools } from '../../../src/prices/write.ts';
 
@@ -51,7 +52,7 @@ export function mergedPrices(
     const { book, notice, doubt } = settle(given, sized, currency);
     if (doubt) throw new ReadError(`${name}: ${doubt}`);
     const [unmatched] = noPriceMatches(unpriced, { ...book, catalog });
-    if (unmatched) throw new ReadError(`${name}: ${unmatched.message}`);
+    if (unmatched && !pricesNewNodes(book, machines)) throw new ReadError(`${name}: ${unmatched.message}`);
     if (notice) warn(`${name}: ${notice}`);
     return book;
   });
@@ -59,6 +60,16 @@ export function mergedPrices(
   return books
     .map((book) => (isAgreed ? book : withoutListFlag(book, machines)))
     .reduce((earlier, later) => merged(earlier, later, machines));
+}
+
+/** Whether a row prices a real type in a place of the cluster. The offers are a shortlist, which that price may change. */
+function pricesNewNodes({ prices = [] }: PriceBook, machines: readonly ClusterNode[]): boolean {
+  const running = new Set(machines.map(({ instanceType = '' }) => folded(instanceType)));
+  return prices.some(
+    (row) =>
+      (builtInType(row.instanceType) || running.has(folded(row.instanceType))) &&
+      machines.some((machine) => PLACE_FIELDS.every((field) => matches(row, field, machine))),
+  );
 }
 
 /** The same prices without the file's `sustainedUse`, which would also apply to those of other files. */

@@ -82,3 +82,12 @@ test('a second file that matches no node is refused by its name', () => {
   const typo = 'instanceType,pricePerHour\nm5.larg,0.5\n';
   expect(() => merge(named({ a: 0.3 }), typo)).toThrow(/^file-1: No price matches any node/);
 });
+
+test.each([
+  ['a type that does not run', { instanceType: 'c5.xlarge' }],
+  ['spot nodes of a type that runs', { capacityType: 'spot' }],
+])('a second file may price only %s', (_, fields) => {
+  const second = row(0.03, fields);
+  expect(merge(named({ a: 0.3 }), second).prices).toMatchObject([{ ...fields, pricePerHour: 0.03 }]);
+  expect(() => merge(named({ a: 0.3 }), row(0.03, { ...fields, region: 'us-east-1' }))).toThrow(/^file-1/);
+});
