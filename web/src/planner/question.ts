@@ -83,9 +83,12 @@ export function changesIn(settings: Settings, cluster: Deployed): Settings {
     );
     return { ...Object.fromEntries(lifted), ...settings[part] };
   };
-  return Object.fromEntries(
-    changed.map((name) => [name, inFull(name)]).filter(([, value]) => value !== undefined),
-  );
+  const changes = changed
+    .map((name) => [name, inFull(name)] as const)
+    .filter(([, value]) => value !== undefined);
+  // A goal may refuse even a neutral value, and then inherits no stored one.
+  const refused = unusedIn({ ...settings, ...Object.fromEntries(changes) });
+  return Object.fromEntries(changes.filter(([name]) => !refused.includes(name)));
 }
 
 /** Whether the question is about other prices or another cluster than those of the latest upload. */

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { plan } from '../../../../client/library.ts';
+import { derived } from '../../../../src/model/options/inherit.ts';
 import type { Options } from '../../../../src/model/options.ts';
 import { overStored } from '../../../../src/planning/settings/combine.ts';
 import { changesIn, lastingIn, withLasting } from '../../../../web/src/planner/question.ts';
@@ -38,4 +39,12 @@ test('a removed field of a merged option gets its neutral value', () => {
 
 test('an option without a neutral value stays in the settings', () => {
   expect(withLasting({}, { snapshot, options: { maxDowntime: 1, maxMoves: 1 } })).toEqual({ maxDowntime: 1 });
+});
+
+test('a question states no neutral value that its goal refuses', async () => {
+  const stored = { minimumSaving: { plan: '9' } };
+  const drain = { nodes: [snapshot.nodes[0].name] };
+  const changes = changesIn({ drain }, { snapshot, options: inFullForm(stored) });
+  expect((await plan(snapshot, derived(stored, changes))).goalMet).toBe(true);
+  expect(changes).toEqual({ drain });
 });
