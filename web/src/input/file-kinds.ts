@@ -1,4 +1,5 @@
 /** Tells the files beside a cluster from the cluster's own, by their names and first bytes. */
+import { previewOf } from '../../../src/input/bytes.ts';
 import { isLatencyTable } from '../../../src/network/network-text.ts';
 import { headOf } from './files.ts';
 
@@ -33,8 +34,9 @@ export async function sideKindOf(file: File): Promise<SideKind | undefined> {
     if (isCatalog(file) && !CLUSTER_CONTENT.test(head)) return 'catalog';
     if (await isPriceFile(file)) return 'prices';
     if (isLatencyTable(head)) return 'network';
-    const mayBe = NETWORK_CONTENT.test(head) && file.size <= MAX_NETWORK_BYTES;
-    return mayBe && !SNAPSHOT_CONTENT.test(await file.text()) ? 'network' : undefined;
+    if (!NETWORK_CONTENT.test(head) || file.size > MAX_NETWORK_BYTES) return undefined;
+    const text = previewOf(new Uint8Array(await file.arrayBuffer()));
+    return SNAPSHOT_CONTENT.test(text) ? undefined : 'network';
   } catch {
     // The reader that gets the file names the fault.
     return undefined;

@@ -13,3 +13,9 @@ test.each([
 ])('a dropped %s is taken as what it is', async (name, content, kind) => {
   expect(await sideKindOf(new File([JSON.stringify(content)], name))).toBe(kind);
 });
+
+test('a dropped snapshot in UTF-16 is no network file', async () => {
+  const text = JSON.stringify({ calls, nodes: [{ allocatable: { cpu: 1 } }] });
+  const file = new File([Buffer.from(`\ufeff${text}`, 'utf16le')], 'snapshot.json');
+  expect(await sideKindOf(file)).toBeUndefined();
+});
