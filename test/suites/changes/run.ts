@@ -25,6 +25,7 @@ const { values, positionals: paths } = parseArgs({
     only: { type: 'string', default: '' },
     'work-limit': { type: 'string', default: '100000' },
     keep: { type: 'string' },
+    flags: { type: 'string' },
     'to-flags': { type: 'string' },
   },
 });
@@ -52,7 +53,7 @@ async function compare(
 ): Promise<Answer> {
   const { name, file, prices, network } = given;
   const input = [file, ...(prices ? ['--prices', prices] : []), ...(network ? ['--network', network] : [])];
-  const flags = [...asked, '--work-limit', values['work-limit']];
+  const flags = [...asked, '--work-limit', values['work-limit'], ...(values.flags?.split(' ') ?? [])];
   const [before, after] = await Promise.all([
     versions[0].ask({ input, flags }),
     versions[1].ask({ input, flags: [...flags, ...toFlags] }),
