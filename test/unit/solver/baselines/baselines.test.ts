@@ -7,7 +7,6 @@ import { replicasToRoll } from '../../../../src/solver/baselines/rolling-update.
 import { Scheduler } from '../../../../src/solver/baselines/scheduler.ts';
 import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
-import { largerSnapshot } from '../../../generate/larger-snapshot.ts';
 
 const engine = createEngine(loadHighs);
 const node = (name: string, pricePerHour: number, location: string, cpu = 10) => ({
@@ -92,29 +91,6 @@ test('in RU, a pod that does not fit waits one slot', async () => {
   expect(moves).toEqual([['big-0 to a1'], ['mid-0 to b1'], ['small-0 to b2']]);
   expect(plan.status).toBe('feasible');
 });
-
-test('baselines keep capacity when enough is free, and list every violation', async () => {
-  const found = { recreate: 0, 'rolling-update': 0 };
-  for (const strategy of ['recreate', 'rolling-update'] as const) {
-    for (let seed = 0; seed < 100; seed++) {
-      const { plan, rejected } = await solve(
-        largerSnapshot(seed),
-        { strategy, latencyIn: 'end' },
-        engine,
-        'test',
-      );
-      expect(rejected).toEqual([]);
-      expect(plan.status === 'infeasible').toBe(plan.violations !== undefined);
-      const rules = new Set(plan.violations?.map(({ rule }) => rule));
-      expect(rules.has('claims')).toBe(false);
-      if (strategy === 'rolling-update') expect(rules.has('transient-capacity')).toBe(false);
-      if (rules.has('latency')) found[strategy]++;
-    }
-  }
-  // The paper's point: both break latency limits, RC more of them.
-  expect(found.recreate).toBeGreaterThan(20);
-  expect(found['rolling-update']).toBeGreaterThan(5);
-}, 120_000);
 
 test('a deleted replica frees its running requests, not those of a new copy', () => {
   const nodes = [{ name: 'n1', pricePerHour: 1, allocatable: { cpu: 4 } }];

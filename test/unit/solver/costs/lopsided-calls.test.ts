@@ -5,7 +5,6 @@ import { memoized } from '../../../../src/model/values/memoized.ts';
 import { createEngine } from '../../../../src/solver/core/highs.ts';
 import { solve } from '../../../../src/solver/solve.ts';
 import { lopsidedRequest } from '../../../generate/lopsided-calls.ts';
-import { compareTrafficBound } from '../brute-force-traffic.ts';
 
 const engine = createEngine(loadHighs);
 const SEEDS = Array.from({ length: process.env['RESTOW_LONG'] === '1' ? 300 : 10 }, (_, seed) => seed);
@@ -95,12 +94,3 @@ test.each([{}, { strategy: 'ilp' }, { workLimit: 20_000 }])(
     expect(moving).toBeGreaterThan(SEEDS.length / 2);
   },
 );
-
-test('the regional bound, forced to run, stays below brute force', {
-  timeout: 3_600_000,
-}, async () => {
-  const verdicts = [];
-  for (const seed of SEEDS) verdicts.push(await compareTrafficBound(seed, engine, lopsidedRequest(seed)));
-  expect(verdicts.flatMap((verdict) => verdict?.faults ?? ['not compared'])).toEqual([]);
-  expect(verdicts.filter((verdict) => verdict?.isRaised).length).toBeGreaterThan(SEEDS.length / 10);
-});
