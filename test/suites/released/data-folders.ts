@@ -72,7 +72,7 @@ export async function expectReleasedAnswers(
   if (!released.agentLimits) return;
   // No route returns an agent's limits, so a new plan has to show them.
   const plans = `${server.url}/v1/deployments/boutique/plans`;
-  const { id } = await ask('POST', plans, { options: { workLimit: 40_000 } }, headers);
+  const { id } = await ask('POST', plans, { options: { workLimit: 1000 } }, headers);
   const { options, recentlyMoved } = released.agentLimits;
   await expect
     .poll(() => ask('GET', `${plans}/${id}`, undefined, headers), { timeout: 100_000 })

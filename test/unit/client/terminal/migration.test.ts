@@ -108,7 +108,7 @@ test.each<[string, Partial<Workload>]>([
   ['no plan can help', { movable: false }],
   ['found no allowed moves', { requests: { cpu: 1.5 } }],
 ])('no option is advised where the screen says "%s"', async (said, login) => {
-  const text = await screen(tightLimit(login), ...BRIEF);
+  const text = await screen(tightLimit(login), '--work-limit', '5000');
   expect(text).toContain(said);
   expect(text).not.toMatch(/--repair|--rebalance|communicationPrice/);
 });

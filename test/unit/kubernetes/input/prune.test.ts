@@ -6,6 +6,7 @@ import { ObjectSet } from '../../../../src/kubernetes/objects/object-set.ts';
 import { replicasOwner } from '../../../../src/kubernetes/objects/replicas-owner.ts';
 import { ErrorList } from '../../../../src/model/values/error-list.ts';
 import { prepareCluster } from '../../../../src/planning/prepare.ts';
+import { NO_OFFERS } from '../../planning/advised.ts';
 import { deployment, list, node } from '../objects.ts';
 
 const SECRET = 'canary-7f3a';
@@ -17,9 +18,9 @@ async function read(dump: unknown, maxMemory?: number) {
   return set.list;
 }
 
-function prepared(objects: unknown) {
+function prepared(objects: unknown, settings = {}) {
   const errors = new ErrorList();
-  const { snapshot, immovable } = prepareCluster(objects, { estimatePrices: true }, errors);
+  const { snapshot, immovable } = prepareCluster(objects, { estimatePrices: true, ...settings }, errors);
   expect(errors.total).toBe(0);
   return { snapshot, immovable };
 }
@@ -40,7 +41,9 @@ test.each(['cluster/objects.json', 'usage/dump.json', 'bill/dump.json'])(
   'what is dropped from %s changes no snapshot',
   async (file) => {
     const dump = JSON.parse(readFileSync(`examples/${file}`, 'utf8'));
-    expect(prepared(await read(dump))).toEqual(prepared(dump));
+    // The smaller dumps show that the offers stay too.
+    const settings = file.startsWith('cluster') ? NO_OFFERS : {};
+    expect(prepared(await read(dump), settings)).toEqual(prepared(dump, settings));
   },
 );
 
