@@ -9,7 +9,7 @@ export const views: Cases = {
   async 'views: a spot step names its workloads, and the curve has what each slot saves'(page) {
     await button(page, 'Mixed cluster').click();
     await see(region(page, 'Summary'), /^Save about 414 USD/);
-    await see(steps(page), /Annotate the workloads.*\(billing\/invoices, edge\/gateway, /);
+    await see(steps(page), /Annotate the workloads.*\(edge\/gateway, media\/transcoder, /);
     await button(page, 'Plan this step: Allow restarts').click();
     await button(page, 'Plan 2').waitFor();
     const { slots, bill } = JSON.parse(await downloaded(page, 'plan.json'));
