@@ -12,10 +12,11 @@ async function ask(method: string, path: string, body?: unknown) {
   return JSON.parse(await (await app.request(`/v1/deployments/shop${path}`, init)).text());
 }
 
-function overwrite(key: string, text: object): Promise<unknown> {
-  const insert = `INSERT OR REPLACE INTO deployment_texts (tenant, deployment, key, position, json)
+async function overwrite(key: string, text: object): Promise<void> {
+  await env.DB.prepare('DELETE FROM deployment_texts WHERE key = ?').bind(key).run();
+  const insert = `INSERT INTO deployment_texts (tenant, deployment, key, position, json)
     SELECT tenant, id, ?, 0, ? FROM deployments`;
-  return env.DB.prepare(insert).bind(key, JSON.stringify(text)).run();
+  await env.DB.prepare(insert).bind(key, JSON.stringify(text)).run();
 }
 
 test.each([
