@@ -100,8 +100,11 @@ export const runs: Cases = {
     await button(page, 'Try again').click();
     await alerts.waitFor({ state: 'detached' });
 
-    const refusals = ['/outage', path].map((end) =>
-      page.waitForResponse((response) => response.status() === 401 && response.url().endsWith(end)),
+    // The poll of the review makes two requests, and ends at the first refusal.
+    const refusals = [['/outage', '/review'], [path]].map((ends) =>
+      page.waitForResponse(
+        (response) => response.status() === 401 && ends.some((end) => response.url().endsWith(end)),
+      ),
     );
     await call('DELETE', `keys/${id}`);
     await page.clock.runFor(45_000);
