@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { loadHighs } from '../../server/highs.ts';
 import { comparePlans } from '../../src/comparisons/compare-plans.ts';
 import { answerCheck } from '../../src/model/check/answer.ts';
-import type { Plan } from '../../src/model/plan.ts';
+import type { Plan, PlanClaim } from '../../src/model/plan.ts';
 import { scorePlaces } from '../../src/model/score-places.ts';
 import { explain } from '../../src/reasons/explain.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
@@ -42,17 +42,21 @@ async function planWith(name: ExampleName, solverVersion: string): Promise<Plan>
   return plan;
 }
 
+/** A plan as a caller would write it, without any figure. */
+function movesOf({ slots }: Plan): PlanClaim {
+  return { slots: slots.map(({ moves }) => ({ moves })) };
+}
+
 /** The response of POST /v1/checks for the moves of an example's plan. */
-export function checkExample(name: ExampleName, { slots }: Plan) {
+export function checkExample(name: ExampleName, plan: Plan) {
   const { snapshot, options } = readExample(name);
-  const moves = { slots: slots.map((slot) => ({ moves: slot.moves })) };
-  return answerCheck(snapshot, options, moves);
+  return answerCheck(snapshot, options, movesOf(plan));
 }
 
 /** The response of POST /v1/comparisons for no moves, and for those of an example's plan. */
-export function comparisonExample(name: ExampleName, { slots }: Plan): ReturnType<typeof comparePlans> {
+export function comparisonExample(name: ExampleName, plan: Plan): ReturnType<typeof comparePlans> {
   const { snapshot, options } = readExample(name);
-  return comparePlans(snapshot, options, { slots: [] }, { slots: slots.map(({ moves }) => ({ moves })) });
+  return comparePlans(snapshot, options, { slots: [] }, movesOf(plan));
 }
 
 /** The response of POST /v1/scores for the moves of an example's plan. */

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { formatJson } from '../../scripts/examples/format.ts';
 import { EXAMPLES, EXAMPLES_FOLDER, GENERATED, readExample } from '../../scripts/examples/read.ts';
-import { committedPlan, planExample } from '../../scripts/examples/solve.ts';
-import { answerCheck } from '../../src/model/check/answer.ts';
+import { checkExample, committedPlan, comparisonExample, planExample } from '../../scripts/examples/solve.ts';
 import { checkPlan } from '../../src/model/check/index.ts';
 import { resolveOptions } from '../../src/model/options.ts';
 import { type Move, Plan } from '../../src/model/plan.ts';
@@ -48,12 +47,12 @@ describe('hand', () => {
     expect([cost.before, cost.after, objective.moves, objective.slots]).toEqual(['12', '2', 2, 2]);
   });
 
-  test('has the check that the API answers', () => {
-    const { slots } = Plan.parse(JSON.parse(committedPlan('hand')));
-    const committed: unknown = JSON.parse(readFileSync(join(EXAMPLES_FOLDER, 'hand/check.json'), 'utf8'));
-    expect(committed).toEqual(
-      answerCheck(snapshot, {}, { slots: slots.map(({ moves }) => ({ moves })) }, ''),
-    );
+  test.each([
+    ['check.json', checkExample],
+    ['comparison.json', comparisonExample],
+  ])('has the %s that the API answers', (file, answer) => {
+    const plan = Plan.parse(JSON.parse(committedPlan('hand')));
+    expect(readFileSync(join(EXAMPLES_FOLDER, 'hand', file), 'utf8')).toBe(formatJson(answer('hand', plan)));
   });
 
   test.each([
