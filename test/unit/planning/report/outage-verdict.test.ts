@@ -164,6 +164,8 @@ test('room that is short today, and shorter after the plan, is a risk', async ()
   expect(risks.find(({ code }) => code === 'shorter-outage')?.message).toMatch(
     /more pods Pending than today/,
   );
+  // The loss of a node is likelier than that of a zone, so its risk comes first.
+  expect(risks.slice(0, 2)).toMatchObject([{ event: 'nodeLoss' }, { code: 'shorter-outage' }]);
   expect(outageTexts(resilience)[0]).toMatch(/more than today/);
   const kept = await report(cluster(2, 3, ZONES.slice(0, 2)), { maxMoves: 0 });
   expect(kept.risks.map(({ code }) => code)).not.toContain('shorter-outage');
