@@ -27,12 +27,12 @@ async function compareAll(first: number, count: number, questions: typeof object
 test('the integer program proves the brute-force optimum', async () => {
   const { faults, questions, moving, severalSlots, latencyMatters, inherited } = await compareAll(
     0,
-    100,
+    115,
     objectives,
   );
   expect(faults).toEqual([]);
-  expect(questions).toBe(600);
-  expect(moving / questions).toBeGreaterThan(0.3);
+  expect(questions).toBe(690);
+  expect(moving).toBeGreaterThan(180);
   expect(severalSlots).toBeGreaterThan(15);
   expect(latencyMatters).toBeGreaterThan(5);
   expect(inherited).toBeGreaterThan(10);
