@@ -43,20 +43,20 @@ async function planWith(name: ExampleName, solverVersion: string): Promise<Plan>
 }
 
 /** A plan as a caller would write it, without any figure. */
-function movesOf({ slots }: Plan): PlanClaim {
+function claimOf({ slots }: Plan): PlanClaim {
   return { slots: slots.map(({ moves }) => ({ moves })) };
 }
 
 /** The response of POST /v1/checks for the moves of an example's plan. */
 export function checkExample(name: ExampleName, plan: Plan) {
   const { snapshot, options } = readExample(name);
-  return answerCheck(snapshot, options, movesOf(plan));
+  return answerCheck(snapshot, options, claimOf(plan));
 }
 
 /** The response of POST /v1/comparisons for no moves, and for those of an example's plan. */
 export function comparisonExample(name: ExampleName, plan: Plan): ReturnType<typeof comparePlans> {
   const { snapshot, options } = readExample(name);
-  return comparePlans(snapshot, options, { slots: [] }, movesOf(plan));
+  return comparePlans(snapshot, options, { slots: [] }, claimOf(plan));
 }
 
 /** The response of POST /v1/scores for the moves of an example's plan. */
